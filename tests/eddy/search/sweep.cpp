@@ -14,15 +14,18 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
   const auto run_seed = [&](std::uint64_t number) -> Json {
     TestOptions one = test;
     one.seed += number;
-    const Results results = run_trial(one).results;
-    if (results.passed() || results.is_inconclusive())
-      return results.passed() ? "passed" : "inconclusive";
+    const Trial trial = run_trial(one);
+    const Results& results = trial.results;
+    if (results.passed()) return {{"notes", trial.notes}};
+    if (results.is_inconclusive()) return "inconclusive";
     const std::set<std::string> kinds = results.anomalies();
     return {joined({kinds.begin(), kinds.end()}, ", ") + results.failure, why(results)};
   };
   const auto count = [&](std::uint64_t number, const JobResult& job) {
     const std::uint64_t seed = test.seed + number;
-    if (job.value == "passed")
+    const Json* const notes = find_ptr(job.value, "notes");
+    if (notes && result.notes.empty()) result.notes = *notes;
+    if (notes)
       ++result.passed;
     else if (job.value == "inconclusive")
       result.without_verdict.push_back(seed);

@@ -26,7 +26,8 @@ struct SweepResult {
   std::map<std::uint64_t, Failure> failed;  ///< by seed
   /// Seeds with too little to judge (Results::is_inconclusive()).
   std::vector<std::uint64_t> without_verdict;
-  bool interrupted = false;  ///< by a signal, so some seeds are missing
+  std::vector<std::string> notes;  ///< about the nodes, from the first passing seed that has any
+  bool interrupted = false;        ///< by a signal, so some seeds are missing
 
   std::uint64_t done() const { return passed + failed.size() + without_verdict.size(); }
 };

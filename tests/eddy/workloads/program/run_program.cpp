@@ -19,8 +19,8 @@
 
 #include "tests/eddy/history/sentence.hpp"
 #include "tests/eddy/time/scheduler.hpp"
-#include "tests/pipe.hpp"
 #include "tests/platform.hpp"
+#include "tests/process.hpp"
 
 namespace eddy {
 namespace {
@@ -32,7 +32,7 @@ File temporary_file(const std::string& text) {
   File file(std::tmpfile(), std::fclose);
   if (!file || std::fwrite(text.data(), 1, text.size(), file.get()) < text.size() ||
       std::fflush(file.get()) != 0)
-    throw std::system_error(errno, std::generic_category(), "cannot write a temporary file");
+    throw_errno("cannot write a temporary file");
   lseek(fileno(file.get()), 0, SEEK_SET);
   return file;
 }
@@ -61,7 +61,7 @@ std::vector<std::string> run_program(std::vector<std::string> command, const std
   for (std::string& word : command) words.push_back(word.data());
   words.push_back(nullptr);
   const pid_t pid = fork();
-  if (pid < 0) throw std::system_error(errno, std::generic_category(), "fork");
+  if (pid < 0) throw_errno("fork");
   if (pid == 0) {
     end_with_parent();
     setpgid(0, 0);
