@@ -45,8 +45,8 @@ struct RetryPolicy {
 ///
 /// A handler may throw, and so may a callback that it passes to rpc(). The node then logs the
 /// exception and replies to the request with an error: with RpcError as it is, with
-/// malformed-request for an exception of nlohmann::json, and with crash for any other. Only
-/// InvariantError (ensure.hpp) ends the node.
+/// malformed-request if nlohmann::json throws in the handler itself, and with crash otherwise. Only
+/// InvariantError (ensure.hpp) terminates the node.
 ///
 /// A callback may run after the handler has returned, so it must capture the request by value.
 class Node {
