@@ -25,8 +25,8 @@ namespace glomers {
 /// margin covers delays that the node does not see.
 constexpr Time default_reply_limit = 3500ms;
 
-/// How often a request is sent, and how long each attempt waits for a reply. An attempt also fails
-/// if the reply is temporarily-unavailable or an indefinite error.
+/// How many times a request is sent, and how long each attempt waits for a reply. An attempt also
+/// fails if the reply is temporarily-unavailable or an indefinite error.
 struct RetryPolicy {
   static constexpr int unlimited = std::numeric_limits<int>::max();
 

@@ -60,7 +60,7 @@ void run(Node& node) {
   static char buffer[1 << 20];  // as large as a pipe can be, so that a read takes all there is
   // The process may have been stopped while messages arrived. All that is known is that they
   // arrived after the last look at the input.
-  Time last_look{0};
+  Time last_poll{0};
   for (;;) {
     Time look = now();
     const int ready = wait_for_input(node);
@@ -69,9 +69,9 @@ void run(Node& node) {
       const ssize_t size = read(STDIN_FILENO, buffer, sizeof buffer);
       if (size <= 0) return;
       input.append(buffer, static_cast<std::size_t>(size));
-      handle_lines(node, input, last_look);
+      handle_lines(node, input, last_poll);
     }
-    if (ready >= 0) last_look = look;
+    if (ready >= 0) last_poll = look;
     node.advance(now());
     write_output(node);
   }

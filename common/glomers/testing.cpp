@@ -67,7 +67,7 @@ void TestNode::advance(Time span) {
   node_.advance(now_);
 }
 
-std::vector<Message> TestNode::sent_to(const std::string& dest) {
+std::vector<Message> TestNode::take_sent_to(const std::string& dest) {
   collect();
   const auto rest = std::stable_partition(sent_.begin(), sent_.end(),
                                           [&](const Message& m) { return m.dest != dest; });

@@ -53,7 +53,7 @@ class TestNode {
   void advance(Time span);
 
   /// Returns what the node has sent to `dest` since the last call with this `dest`, in order.
-  std::vector<Message> sent_to(const std::string& dest);
+  std::vector<Message> take_sent_to(const std::string& dest);
 
   const std::vector<std::string>& log_lines() const { return log_lines_; }
   Time now() const { return now_; }

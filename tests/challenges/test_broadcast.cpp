@@ -39,7 +39,7 @@ TEST_CASE("other nodes can read every value that a node accepts, however deeply 
   while (error_code(t.request(broadcast(value))) != ErrorCode::malformed_request)
     value = Json::array({value});
   t.advance(1s);
-  const std::vector<Message> batches = t.sent_to("n1");
+  const std::vector<Message> batches = t.take_sent_to("n1");
   REQUIRE(!batches.empty());
   for (const Message& batch : batches) CHECK_NOTHROW(parse_message(to_line(batch)));
 }

@@ -25,7 +25,7 @@ struct Subject {
   std::vector<Message> take_output() {
     std::vector<Message> output;
     for (const char* dest : {"n0", "n1", "n2", "c0", "c1", "c9"})
-      for (Message& message : node.sent_to(dest)) output.push_back(std::move(message));
+      for (Message& message : node.take_sent_to(dest)) output.push_back(std::move(message));
     return output;
   }
 

@@ -21,7 +21,7 @@ Schedule::Schedule(Node& node, Time latency_budget, bool needs_replies,
       latency_budget_(latency_budget),
       needs_replies_(needs_replies),
       send_(std::move(send)),
-      interval_(interval()) {
+      interval_(compute_interval()) {
   for (NodeIndex peer = 0; peer < node.ids().size(); ++peer)
     links_.push_back({peer, peer != node.index() && (is_hub() || peer == 0)});
 }
@@ -30,7 +30,7 @@ void Schedule::add_pending(NodeIndex from) {
   for (Link& link : links_) link.has_pending |= link.is_neighbour && link.peer != from;
 }
 
-void Schedule::act() {
+void Schedule::send_due() {
   const Time now = node_.now();
   bool has_pending = false;
   for (const Link& link : links_) {
@@ -51,7 +51,8 @@ void Schedule::act() {
 
   node_.cancel(timer_);
   const Time due = next_due();
-  if (due != Time::max()) timer_ = node_.after(std::max(due - now, Time(0)), [this] { act(); });
+  if (due != Time::max())
+    timer_ = node_.after(std::max(due - now, Time(0)), [this] { send_due(); });
 }
 
 Time Schedule::next_due() const {
@@ -69,32 +70,32 @@ void Schedule::receive(NodeIndex from, const Timing& timing) {
   if (timing.reply_within) {
     Time due = now + std::max<Time>(from_us(*timing.reply_within), 1ms);
     // A leaf's reply travels with its entries if there is time.
-    if (!is_hub() && due >= now + interval_) due = next_beat(due - interval_);
+    if (!is_hub() && due >= now + interval_) due = next_tick(due - interval_);
     link.reply_due = std::min(link.reply_due, due);
   }
   if (timing.echo) {
-    round_trip_.add(now - from_us(*timing.echo) - from_us(timing.echo_delay.value_or(0)));
-    while (!link.unanswered.empty() && link.unanswered.front() <= *timing.echo)
-      link.unanswered.pop_front();
+    rtt_.add(now - from_us(*timing.echo) - from_us(timing.echo_delay.value_or(0)));
+    while (!link.in_flight.empty() && link.in_flight.front() <= *timing.echo)
+      link.in_flight.pop_front();
   }
-  if (timing.waited) {  // if it has missed a beat, it may not be able to wait for the next
-    const Time rest = interval_ + round_trip_.margin() - from_us(*timing.waited);
+  if (timing.waited) {  // if it has missed a tick, it may not be able to wait for the next
+    const Time rest = interval_ + rtt_.margin() - from_us(*timing.waited);
     overdue_at_ = std::min(overdue_at_, now + std::max(rest, Time(0)));
   }
   if (timing.gossip) gossip_until_ = now + gossip_time;
-  if (timing.sent_at <= link.heard_sent_at) return;
-  link.heard_sent_at = timing.sent_at;
-  link.heard_at = now;
+  if (timing.sent_at <= link.peer_sent_at) return;
+  link.peer_sent_at = timing.sent_at;
+  link.received_at = now;
   if (timing.send_in && from == 0) {
-    beat_ = now + from_us(*timing.send_in);
-    interval_ = interval();
+    tick_ = now + from_us(*timing.send_in);
+    interval_ = compute_interval();
   }
 }
 
 void Schedule::contact_neighbours() {
   for (Link& link : links_)
-    if (link.is_neighbour && link.heard_sent_at == 0 && link.unanswered.empty()) probe(link.peer);
-  act();
+    if (link.is_neighbour && link.peer_sent_at == 0 && link.in_flight.empty()) probe(link.peer);
+  send_due();
 }
 
 /// `reply_within` is empty if no reply is needed. What was pending always needs one.
@@ -102,17 +103,17 @@ void Schedule::send(Link& link, std::optional<Time> reply_within) {
   const Time now = node_.now();
   Timing timing;
   timing.sent_at = last_sent_at_ = std::max(last_sent_at_ + 1, to_us(now));
-  if (link.heard_sent_at != 0) {
-    timing.echo = link.heard_sent_at;
-    timing.echo_delay = to_us(now - link.heard_at);
+  if (link.peer_sent_at != 0) {
+    timing.echo = link.peer_sent_at;
+    timing.echo_delay = to_us(now - link.received_at);
   }
   if (link.has_pending && !reply_within) reply_within = reply_time();
   if (reply_within) timing.reply_within = to_us(*reply_within);
-  if (reply_within && link.is_neighbour) link.unanswered.push_back(timing.sent_at);
+  if (reply_within && link.is_neighbour) link.in_flight.push_back(timing.sent_at);
   if (is_hub()) {
-    // A leaf that sends so long after it has received this just catches a beat.
-    const Time travel = round_trip_.limit();
-    timing.send_in = to_us(next_beat(now + travel) - now - travel);
+    // If the leaf waits this long before it sends, its batch arrives just before a tick.
+    const Time travel = rtt_.rto();
+    timing.send_in = to_us(next_tick(now + travel) - now - travel);
   } else if (pending_since_) {
     timing.waited = to_us(now - *pending_since_);
   }
@@ -124,19 +125,19 @@ void Schedule::send(Link& link, std::optional<Time> reply_within) {
   send_(link.peer, timing);
 }
 
-/// When to send what is pending: at the next beat, or at once if nothing was sent lately.
+/// When to send what is pending: at the next tick, or at once if nothing was sent lately.
 Time Schedule::flush_due() const {
   if (!pending_since_) return Time::max();
-  const bool is_idle = std::max(beat_, last_flush_) + interval_ <= *pending_since_;
-  return std::min(is_idle ? *pending_since_ : next_beat(*pending_since_), overdue_at_);
+  const bool is_idle = std::max(tick_, last_flush_) + interval_ <= *pending_since_;
+  return std::min(is_idle ? *pending_since_ : next_tick(*pending_since_), overdue_at_);
 }
 
 void Schedule::flush() {
   last_flush_ = node_.now();
-  // An early flush of what is overdue does not shift the beats.
-  if (beat_ + interval_ <= last_flush_) {
-    beat_ = last_flush_;
-    interval_ = interval();
+  // An early flush of what is overdue does not shift the ticks.
+  if (tick_ + interval_ <= last_flush_) {
+    tick_ = last_flush_;
+    interval_ = compute_interval();
   }
   for (Link& link : links_)
     if (!is_suspected(link) && (link.has_pending || link.reply_due != Time::max())) send(link);
@@ -144,18 +145,17 @@ void Schedule::flush() {
   overdue_at_ = Time::max();
 }
 
-/// The first beat after `time`, which is never more than an interval away.
-Time Schedule::next_beat(Time time) const {
-  if (time < beat_) return std::min(beat_, time + interval_);
-  return beat_ + ((time - beat_) / interval_ + 1) * interval_;
+/// The first tick after `time`, which is never more than an interval away.
+Time Schedule::next_tick(Time time) const {
+  if (time < tick_) return std::min(tick_, time + interval_);
+  return tick_ + ((time - tick_) / interval_ + 1) * interval_;
 }
 
-/// The time between beats: what the network leaves of the budget.
-Time Schedule::interval() const {
-  // News waits for a beat, and the replies wait for the next.
-  const Time rest =
-      needs_replies_ ? latency_budget_ * 2 / 5 : latency_budget_ - round_trip_.limit();
-  return std::max({rest, round_trip_.limit() / 4, Time(1ms)});
+/// The time between ticks: the latency budget minus the network delay.
+Time Schedule::compute_interval() const {
+  // Entries wait for a tick, and the replies wait for the next.
+  const Time rest = needs_replies_ ? latency_budget_ * 2 / 5 : latency_budget_ - rtt_.rto();
+  return std::max({rest, rtt_.rto() / 4, Time(1ms)});
 }
 
 Time Schedule::reply_time() const {
@@ -163,13 +163,13 @@ Time Schedule::reply_time() const {
 }
 
 Time Schedule::retry_interval() const {
-  return std::max(min_retry_interval, round_trip_.limit());
+  return std::max(min_retry_interval, rtt_.rto());
 }
 
-/// From when on the peer is suspected to be out of reach, unless it replies.
+/// The deadline after which a silent peer is suspected.
 Time Schedule::suspected_from(const Link& link) const {
-  if (link.unanswered.empty()) return Time::max();
-  return from_us(link.unanswered.front()) + reply_time() + retry_interval();
+  if (link.in_flight.empty()) return Time::max();
+  return from_us(link.in_flight.front()) + reply_time() + retry_interval();
 }
 
 /// Nodes that cannot reach each other may both reach a third.

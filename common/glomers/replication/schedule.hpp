@@ -16,24 +16,24 @@
 namespace glomers {
 
 /// An estimate of the round-trip time to other nodes, as in TCP (RFC 6298) but smoother.
-class RoundTripTime {
+class RttEstimator {
  public:
   void add(Time sample) {
     sample = std::max<Time>(sample, 0s);  // clocks that differ can make it negative
-    if (std::exchange(is_first_, false)) mean_ = sample;
-    const Time error = sample - mean_;
-    mean_ += error / 16;
-    deviation_ += (std::chrono::abs(error) - deviation_) / 16;
+    if (std::exchange(is_first_, false)) srtt_ = sample;
+    const Time error = sample - srtt_;
+    srtt_ += error / 16;
+    rttvar_ += (std::chrono::abs(error) - rttvar_) / 16;
   }
 
-  Time margin() const { return 4 * deviation_ + 2ms; }
-  /// Few round trips take longer.
-  Time limit() const { return mean_ + margin(); }
+  Time margin() const { return 4 * rttvar_ + 2ms; }
+  /// The retransmission timeout: few round trips take longer.
+  Time rto() const { return srtt_ + margin(); }
 
  private:
   bool is_first_ = true;
-  Time mean_ = 200ms;
-  Time deviation_ = 10ms;
+  Time srtt_ = 200ms;
+  Time rttvar_ = 10ms;
 };
 
 /// The part of a batch that is about time. Times are in microseconds.
@@ -45,7 +45,7 @@ struct Timing {
   std::optional<std::int64_t> echo_delay;    ///< the time since that came
   std::optional<std::int64_t> reply_within;  ///< the sender expects a batch within this time
   std::optional<std::int64_t> waited;        ///< how long the oldest entry has waited at a leaf
-  std::optional<std::int64_t> send_in;       ///< from the hub: when to send, to catch its next beat
+  std::optional<std::int64_t> send_in;       ///< from the hub: when to send, to catch its next tick
   std::optional<bool> gossip;                ///< a node does not reply to the sender
 
   static constexpr auto fields =
@@ -58,12 +58,12 @@ struct Timing {
 /// Decides when this node sends a batch to which peer.
 ///
 /// Node 0 is the hub, the other nodes are leaves. Leaves send entries to the hub, and the hub sends
-/// them on to all leaves at regular beats. It tells the leaves when to send in order to catch the
-/// next beat, so entries wait for each other and travel together. A neighbour that does not reply
+/// them on to all leaves at regular ticks. It tells the leaves when to send in order to catch the
+/// next tick, so entries wait for each other and travel together. A neighbour that does not reply
 /// in time is asked again until it does, and meanwhile all nodes gossip with random others.
 ///
-/// What is late may be lost, or the machine may be busy, and then more messages would make it
-/// worse. So all intervals grow with the round-trip time.
+/// A late reply may mean loss or overload, and retries make overload worse.
+/// So all intervals grow with the round-trip time.
 class Schedule {
  public:
   /// Entries reach all nodes within the budget; `needs_replies`: their replies come back, too. To
@@ -76,7 +76,7 @@ class Schedule {
   void add_pending(NodeIndex from);
 
   /// Sends what is due, and sets a timer for the rest. Must follow any other call.
-  void act();
+  void send_due();
 
   /// Applies what a batch says about time.
   void receive(NodeIndex from, const Timing& timing);
@@ -96,13 +96,13 @@ class Schedule {
  private:
   struct Link {
     NodeIndex peer;
-    bool is_neighbour;                         ///< of the hub: all leaves; of a leaf: the hub
-    bool has_pending = false;                  ///< there is something that it has not been sent
-    Time contacted_at{0};                      ///< when it was last sent a batch
-    std::deque<std::int64_t> unanswered = {};  ///< `sent_at` of batches that it has not replied to
-    Time reply_due = Time::max();              ///< it expects a batch by then
-    std::int64_t heard_sent_at = 0;            ///< `sent_at` of its newest batch
-    Time heard_at{0};                          ///< when that came
+    bool is_neighbour;                        ///< of the hub: all leaves; of a leaf: the hub
+    bool has_pending = false;                 ///< there is something that it has not been sent
+    Time contacted_at{0};                     ///< when it was last sent a batch
+    std::deque<std::int64_t> in_flight = {};  ///< `sent_at` of batches that it has not replied to
+    Time reply_due = Time::max();             ///< it expects a batch by then
+    std::int64_t peer_sent_at = 0;            ///< `sent_at` of its newest batch
+    Time received_at{0};                      ///< when that came
   };
 
   void send(Link& link, std::optional<Time> reply_within = std::nullopt);
@@ -110,8 +110,8 @@ class Schedule {
   void gossip();
   Time next_due() const;
   Time flush_due() const;
-  Time next_beat(Time time) const;
-  Time interval() const;
+  Time next_tick(Time time) const;
+  Time compute_interval() const;
   Time reply_time() const;
   Time retry_interval() const;
   Time suspected_from(const Link& link) const;
@@ -123,13 +123,13 @@ class Schedule {
   const bool needs_replies_;
   const std::function<void(NodeIndex, const Timing&)> send_;
   std::vector<Link> links_;  ///< by index of the peer
-  RoundTripTime round_trip_;
+  RttEstimator rtt_;
   std::int64_t last_sent_at_ = 0;
 
   std::optional<Time> pending_since_;  ///< since when something has waited to be sent
   Time overdue_at_ = Time::max();      ///< what is pending must not wait longer
-  Time beat_ = Time::min() / 2;        ///< the hub's last one; of a leaf: when to send for the next
-  Time interval_;                      ///< between beats
+  Time tick_ = Time::min() / 2;        ///< the hub's last one; of a leaf: when to send for the next
+  Time interval_;                      ///< between ticks
   Time last_flush_ = Time::min() / 2;
   Time gossip_until_{0};
   Time next_gossip_{0};

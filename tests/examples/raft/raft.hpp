@@ -30,7 +30,7 @@ inline void to_json(Json& json, const Entry& entry) {
 }
 
 inline void read_value(const Json& json, const std::string& where, Entry& out) {
-  if (!json.is_array() || json.size() != 2) throw_ill_typed(where, "[term, command]", json);
+  if (!json.is_array() || json.size() != 2) throw_type_error(where, "[term, command]", json);
   glomers::read_value(json[0], where + "[0]", out.term);
   out.command = json[1];
 }
