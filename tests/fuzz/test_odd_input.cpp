@@ -6,8 +6,8 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/run/options.hpp"
-#include "tests/eddy/workloads/kinds.hpp"
 #include "tests/eddy/workloads/test_labelled_case.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 #include "tests/fuzz/change_value.hpp"
 
 using namespace eddy;

@@ -13,7 +13,7 @@
 #include "glomers/random.hpp"
 #include "tests/catch.hpp"
 #include "tests/eddy/checkers/txn/txn_models.hpp"
-#include "tests/eddy/workloads/check.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 using namespace eddy;
 using glomers::Random;

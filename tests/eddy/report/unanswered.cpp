@@ -9,7 +9,7 @@
 
 #include "tests/eddy/history/faults.hpp"
 #include "tests/eddy/history/sentence.hpp"
-#include "tests/eddy/workloads/call.hpp"
+#include "tests/eddy/workloads/client.hpp"
 
 namespace eddy {
 namespace {

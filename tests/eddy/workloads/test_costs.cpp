@@ -3,7 +3,6 @@
 #include "tests/catch.hpp"
 #include "tests/cpu_time.hpp"
 #include "tests/eddy/history/test_script.hpp"
-#include "tests/eddy/workloads/check.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
 using namespace eddy;

@@ -7,7 +7,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/workloads/key_pool.hpp"
-#include "tests/eddy/workloads/kinds.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 using namespace eddy;
 using glomers::from_ms;
@@ -23,7 +23,7 @@ std::vector<Invocation> draw(const std::string& workload, std::uint64_t seed = 1
   Random random(seed);
   const auto generator = make_workload(workload, options);
   std::vector<Invocation> invocations;
-  for (int i = 0; i < draws; ++i) invocations.push_back(generator->next(random));
+  for (int i = 0; i < draws; ++i) invocations.push_back(generator.next(0, random));
   return invocations;
 }
 
@@ -99,13 +99,13 @@ TEST_CASE("broadcast, sets and counters end with one read per thread") {
     CAPTURE(name);
     Random random(1);
     const auto workload = make_workload(name, three_nodes);
-    CHECK(workload->has_final_phase());
+    CHECK(workload.next_final != nullptr);
     for (const int thread : {1, 0}) {
-      const auto step = workload->next_final(thread, random);
+      const auto step = workload.next_final(thread, random);
       REQUIRE(step.has_value());
       CHECK(step->invocation.f == "read");
       CHECK(step->invocation.final == (name != "g-set"));
-      CHECK(!workload->next_final(thread, random));
+      CHECK(!workload.next_final(thread, random));
     }
   }
 }
@@ -116,12 +116,12 @@ TEST_CASE("in lin-kv the first threads of a group read, and the others write") {
   Random random(11);
   int writes = 0;
   for (int i = 0; i < draws; ++i) {
-    CHECK(workload->next_on(2, random).f == "read");
-    const Invocation change = workload->next_on(3, random);
+    CHECK(workload.next(2, random).f == "read");
+    const Invocation change = workload.next(3, random);
     CHECK((change.f == "write" || change.f == "cas"));
     CHECK(change.value[0] == 0);
     writes += change.f == "write" ? 1 : 0;
-    CHECK(workload->next_on(6, random).value[0] == 1);  // the second group has its own key
+    CHECK(workload.next(6, random).value[0] == 1);  // the second group has its own key
   }
   CHECK(is_about(writes, 1.0 / 3));
   CHECK_THROWS_AS(make_workload("lin-kv", {.nodes = two_groups.nodes, .concurrency = 5}),
@@ -131,14 +131,14 @@ TEST_CASE("in lin-kv the first threads of a group read, and the others write") {
 TEST_CASE("lin-kv moves on to a new key after many lost operations") {
   const auto workload = make_workload("lin-kv", {.nodes = {"n0", "n1"}, .concurrency = 4});
   Random random(1);
-  const auto key = [&] { return workload->next_on(0, random).value[0].get<int>(); };
+  const auto key = [&] { return workload.next(0, random).value[0].get<int>(); };
   Op lost;
   lost.type = OpType::info;
   for (int infos = 0; infos < 17; ++infos) {
     CHECK(key() == 0);
     lost.process = 4 * infos;
     lost.value = Json::array({0, 1});
-    workload->observe(lost);
+    workload.observe(lost);
   }
   CHECK(key() == 1);
 }
@@ -209,12 +209,12 @@ TEST_CASE("clients are reused where Maelstrom's are") {
   const std::set<std::string> reusing = {"unique-ids", "txn-rw-register", "txn-list-append",
                                          "lin-kv"};
   for (const std::string& name : workload_names())
-    CHECK(make_workload(name, three_nodes)->reusable_clients() == (reusing.count(name) != 0));
+    CHECK(make_workload(name, three_nodes).reusable_clients == (reusing.count(name) != 0));
 }
 
 TEST_CASE("lin-kv clients wait for ten latencies, but at least a second") {
   WorkloadOptions options = three_nodes;
-  CHECK(make_workload("lin-kv", options)->reply_timeout() == from_ms(1000));
+  CHECK(make_workload("lin-kv", options).reply_timeout == from_ms(1000));
   options.latency = from_ms(300);
-  CHECK(make_workload("lin-kv", options)->reply_timeout() == from_ms(3000));
+  CHECK(make_workload("lin-kv", options).reply_timeout == from_ms(3000));
 }

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/eddy/workloads/check.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 

@@ -33,9 +33,9 @@ class FakePort final : public ClientPort {
 };
 
 /// Carries out the operation, which must end exactly once.
-inline Completion run(Client& client, FakePort& port, const Invocation& invocation) {
+inline Completion run(const Client& client, FakePort& port, const Invocation& invocation) {
   std::vector<Completion> completions;
-  client.invoke(invocation, port, [&](const Completion& c) { completions.push_back(c); });
+  client(invocation, port, [&](const Completion& c) { completions.push_back(c); });
   REQUIRE(completions.size() == 1);
   return completions.front();
 }

@@ -3,7 +3,7 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/checkers/test_findings.hpp"
 #include "tests/eddy/history/test_script.hpp"
-#include "tests/eddy/workloads/kinds.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 #include "tests/text.hpp"
 
 using namespace eddy;

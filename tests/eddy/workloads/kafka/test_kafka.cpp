@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
-#include "tests/eddy/workloads/kafka/kafka_client.hpp"
-#include "tests/eddy/workloads/kinds.hpp"
+#include "tests/eddy/workloads/kafka/kafka.hpp"
 #include "tests/eddy/workloads/test_port.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 using namespace eddy;
 using glomers::ErrorCode;
@@ -24,19 +24,19 @@ Op kafka_op(const std::string& f, const char* value, std::int64_t process = 0) {
   return op;
 }
 
-std::unique_ptr<Workload> make_kafka() {
+Workload make_kafka() {
   return make_workload("kafka", {.nodes = {"n0"}, .concurrency = 3});
 }
 
-std::vector<Invocation> draw_kafka(Workload& workload) {
+std::vector<Invocation> draw_kafka(const Workload& workload) {
   Random random(6);
   std::vector<Invocation> invocations;
-  for (int i = 0; i < 10'000; ++i) invocations.push_back(workload.next(random));
+  for (int i = 0; i < 10'000; ++i) invocations.push_back(workload.next(0, random));
   return invocations;
 }
 
 /// Whether some assigns contain keys that only other operations have mentioned.
-bool assigns_unread_keys(Workload& workload) {
+bool assigns_unread_keys(const Workload& workload) {
   const std::vector<Invocation> invocations = draw_kafka(workload);
   return std::any_of(invocations.begin(), invocations.end(),
                      [](const Invocation& i) { return i.f == "assign" && i.value.size() > 1; });
@@ -52,7 +52,7 @@ struct Consumer {
   Completion poll(const char* messages) {
     port.reply({{"type", "poll_ok"}, {"msgs", Json::parse(messages)}});
     port.reply({{"type", "commit_offsets_ok"}});
-    const Completion completion = run(client, port, poll_invocation());
+    const Completion completion = run(client, port, {"poll"});
     return completion;
   }
 
@@ -60,11 +60,11 @@ struct Consumer {
   Json position() {
     FakePort other;
     other.reply({{"type", "poll_ok"}, {"msgs", Json::object()}});
-    run(client, other, poll_invocation());
+    run(client, other, {"poll"});
     return other.requests.at(0)["offsets"];
   }
 
-  KafkaClient client;
+  Client client = make_kafka().client;
   FakePort port;
 };
 
@@ -74,7 +74,7 @@ TEST_CASE("kafka sends and polls equally often, and assigns one time in 64") {
   const auto workload = make_kafka();
   std::map<std::string, int> counts;
   std::map<std::string, int> last;
-  for (const Invocation& i : draw_kafka(*workload)) {
+  for (const Invocation& i : draw_kafka(workload)) {
     ++counts[i.f];
     if (i.f == "send") REQUIRE(i.value[0][2] == ++last[i.value[0][1].get<std::string>()]);
   }
@@ -85,52 +85,50 @@ TEST_CASE("kafka sends and polls equally often, and assigns one time in 64") {
 
 TEST_CASE("some assigns include the keys that have unread messages") {
   const auto workload = make_kafka();
-  CHECK_FALSE(assigns_unread_keys(*workload));
-  workload->observe(kafka_op("send", R"([["send","99",[2,1]]])"));
-  CHECK(assigns_unread_keys(*workload));
-  workload->observe(kafka_op("poll", R"([["poll",{"99":[[1,7]]}]])"));
-  CHECK(assigns_unread_keys(*workload));
-  workload->observe(kafka_op("poll", R"([["poll",{"99":[[2,1]]}]])"));
-  CHECK_FALSE(assigns_unread_keys(*workload));
+  CHECK_FALSE(assigns_unread_keys(workload));
+  workload.observe(kafka_op("send", R"([["send","99",[2,1]]])"));
+  CHECK(assigns_unread_keys(workload));
+  workload.observe(kafka_op("poll", R"([["poll",{"99":[[1,7]]}]])"));
+  CHECK(assigns_unread_keys(workload));
+  workload.observe(kafka_op("poll", R"([["poll",{"99":[[2,1]]}]])"));
+  CHECK_FALSE(assigns_unread_keys(workload));
 }
 
 TEST_CASE("kafka clients crash every 30 s on average") {
   const auto workload = make_kafka();
-  CHECK(workload->extra_interval() == 10s);  // three threads
-  Random random(1);
-  CHECK(workload->next_extra(random).f == "crash");
+  CHECK(workload.crash_interval == 10s);  // three threads
 }
 
 TEST_CASE("in the final phase each thread reads all keys from the beginning to the end") {
   const auto workload = make_kafka();
   Random random(1);
-  workload->observe(kafka_op("send", R"([["send","10",[4,1]]])"));
-  workload->observe(kafka_op("poll", R"([["poll",{"9":[[0,1]]}]])"));
-  CHECK(workload->final_time_limit() == 10s);
+  workload.observe(kafka_op("send", R"([["send","10",[4,1]]])"));
+  workload.observe(kafka_op("poll", R"([["poll",{"9":[[0,1]]}]])"));
+  CHECK(workload.final_time_limit == 10s);
   for (const int thread : {0, 1}) {
-    CHECK(workload->next_final(thread, random)->invocation.f == "crash");
-    const Invocation assign = workload->next_final(thread, random)->invocation;
+    CHECK(workload.next_final(thread, random)->invocation.f == "crash");
+    const Invocation assign = workload.next_final(thread, random)->invocation;
     CHECK(assign.f == "assign");
     CHECK(assign.value == Json({"9", "10"}));
     CHECK(assign.seek_to_beginning);
-    CHECK(workload->next_final(thread, random)->pause == 0s);
+    CHECK(workload.next_final(thread, random)->pause == 0s);
   }
-  const auto poll = workload->next_final(1, random);
+  const auto poll = workload.next_final(1, random);
   REQUIRE(poll.has_value());
   CHECK(poll->invocation.f == "poll");
   CHECK(poll->pause < 400ms);
 
   // Process 4 belongs to thread 1.
-  workload->observe(kafka_op("poll", R"([["poll",{"9":[[0,1]],"10":[[3,9]]}]])", 4));
-  CHECK(workload->next_final(1, random).has_value());
-  workload->observe(kafka_op("poll", R"([["poll",{"10":[[4,1]]}]])", 4));
-  CHECK(!workload->next_final(1, random));
-  CHECK(workload->next_final(0, random).has_value());
+  workload.observe(kafka_op("poll", R"([["poll",{"9":[[0,1]],"10":[[3,9]]}]])", 4));
+  CHECK(workload.next_final(1, random).has_value());
+  workload.observe(kafka_op("poll", R"([["poll",{"10":[[4,1]]}]])", 4));
+  CHECK(!workload.next_final(1, random));
+  CHECK(workload.next_final(0, random).has_value());
 }
 
 TEST_CASE("there is no final phase if nothing was sent or polled") {
   Random random(5);
-  CHECK(!make_kafka()->next_final(0, random));
+  CHECK(!make_kafka().next_final(0, random));
 }
 
 TEST_CASE("a poll continues after the messages of the last one, and commits them") {
@@ -168,6 +166,6 @@ TEST_CASE("a poll ends as its commit does") {
     Consumer consumer;
     consumer.port.reply({{"type", "poll_ok"}, {"msgs", Json::parse(R"({"7":[[0,1]]})")}});
     consumer.port.fail(code, "nope");
-    CHECK(run(consumer.client, consumer.port, poll_invocation()).type == type);
+    CHECK(run(consumer.client, consumer.port, {"poll"}).type == type);
   }
 }

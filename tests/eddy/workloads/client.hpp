@@ -4,12 +4,46 @@
 
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
-#include "tests/eddy/workloads/workload.hpp"
+#include "glomers/message.hpp"
+#include "glomers/time.hpp"
+#include "tests/eddy/history/history.hpp"
 
 namespace eddy {
+
+using glomers::RpcResult;
+using glomers::Time;
+
+/// An operation for a client to carry out.
+struct Invocation {
+  std::string f;  ///< its name in the history: "read"
+  Json value = nullptr;
+  bool final = false;              ///< marked in the history as part of the final phase
+  bool seek_to_beginning = false;  ///< marked in the history; for kafka
+};
+
+/// How an operation ended.
+struct Completion {
+  OpType type = OpType::ok;    ///< ok, fail or info
+  Json value;                  ///< as the history records it
+  Json error = nullptr;        ///< in any form
+  Json committed = nullptr;    ///< as in Op
+  Json unrequested = nullptr;  ///< as in Op
+};
+
+inline constexpr Time default_reply_timeout = std::chrono::seconds(5);
+
+/// The connection of a client to its node.
+class ClientPort {
+ public:
+  virtual ~ClientPort() = default;
+
+  /// Sends a request. Calls back once: with the reply's body, an error, or a timeout.
+  virtual void rpc(Json body, std::function<void(const RpcResult&)> callback) = 0;
+};
 
 /// A condition on a field of a reply.
 struct Shape {
@@ -43,10 +77,10 @@ struct ReplySchema {
 
 /// Why a reply does not match its schema.
 struct SchemaError {
-  std::string fault;  ///< "field 'value' must be a list"
-  std::string got;    ///< the reply, cut short
+  std::string reason;  ///< "field 'value' must be a list"
+  std::string got;     ///< the reply, cut short
 
-  std::string text() const { return fmt::format("malformed reply: {}, got {}", fault, got); }
+  std::string text() const { return fmt::format("malformed reply: {}, got {}", reason, got); }
 };
 
 /// Returns nothing if the reply matches the schema.
@@ -67,14 +101,22 @@ struct Request {
 
 using Done = std::function<void(Completion)>;
 
+/// Carries out an operation with requests to a node, and calls `done` once, immediately or later.
+using Client = std::function<void(const Invocation&, ClientPort&, Done done)>;
+
 /// Sends the request of an operation, and ends the operation:
 /// - after a reply that matches the schema as ok. Its value is that of the reply's first field or,
 ///   if the schema has no fields, that of the invocation. With `on_reply`, this function ends the
 ///   operation instead: it must call `done`.
 /// - after an error as `on_error` says;
-/// - after a malformed reply as info, with the error [malformed_reply, fault, got].
+/// - after a malformed reply as info, with the error [malformed_reply, reason, got].
 void call(ClientPort& port, const Invocation& invocation, Request request, Done done,
           std::function<void(const Json& reply)> on_reply = nullptr);
+
+/// Sends the requests one after the other, and calls back with the first error, if there is one. A
+/// schema without a type accepts any reply.
+void set_up(ClientPort& port, std::span<const Request> requests,
+            const std::function<void(std::optional<std::string> error)>& done);
 
 inline constexpr const char* malformed_reply = "malformed-reply";
 

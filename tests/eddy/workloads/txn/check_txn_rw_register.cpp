@@ -1,5 +1,3 @@
-#include "tests/eddy/workloads/txn_rw_register/check_txn_rw_register.hpp"
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -10,6 +8,7 @@
 #include "tests/eddy/checkers/txn/txn_anomalies.hpp"
 #include "tests/eddy/time/scheduler.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
+#include "tests/eddy/workloads/txn/transactions.hpp"
 
 namespace eddy {
 namespace {

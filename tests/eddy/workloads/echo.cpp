@@ -2,34 +2,29 @@
 
 #include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/values.hpp"
-#include "tests/eddy/workloads/call.hpp"
-#include "tests/eddy/workloads/kinds.hpp"
+#include "tests/eddy/workloads/client.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 namespace {
 
-class EchoClient final : public Client {
- public:
-  void invoke(const Invocation& invocation, ClientPort& port, Done done) override {
-    // As in Maelstrom, the value in the history is the whole reply.
-    const auto on_reply = [done](const Json& reply) { done({OpType::ok, reply}); };
-    call(port, invocation,
-         {{{"type", "echo"}, {"echo", invocation.value}}, {"echo_ok", {{"echo", shape::any}}}},
-         done, on_reply);
-  }
-};
+void echo_client(const Invocation& invocation, ClientPort& port, Done done) {
+  // As in Maelstrom, the value in the history is the whole reply.
+  const auto on_reply = [done](const Json& reply) { done({OpType::ok, reply}); };
+  call(port, invocation,
+       {{{"type", "echo"}, {"echo", invocation.value}}, {"echo_ok", {{"echo", shape::any}}}}, done,
+       on_reply);
+}
 
-class Echo final : public Workload {
- public:
-  std::unique_ptr<Client> open_client() override { return std::make_unique<EchoClient>(); }
-
-  Invocation next(Random& random) override {
-    return {"echo", fmt::format("Please echo {}", random.below(128))};
-  }
-};
+Workload make_echo(const WorkloadOptions&) {
+  const auto next = [](int, Random& random) {
+    return Invocation{"echo", fmt::format("Please echo {}", random.below(128))};
+  };
+  return {next, echo_client};
+}
 
 /// Every echo that ended as ok or fail must have returned what was sent.
-CheckResult check_echo(const History& history) {
+CheckResult check_echo(const History& history, const CheckOptions&) {
   const std::vector<std::size_t> pairs = pair_ops(history);
   CheckResult result;
   for (std::size_t i = 0; i < history.size(); ++i) {
@@ -53,10 +48,9 @@ CheckResult check_echo(const History& history) {
 }  // namespace
 
 WorkloadKind echo_kind() {
-  return {.name = "echo",
-          .make = [](const auto&) { return std::make_unique<Echo>(); },
-          .check = [](const History& history, const auto&) { return check_echo(history); },
-          .takes = [](const Op& op) { return op.f == "echo"; }};
+  return {.name = "echo", .make = make_echo, .check = check_echo, .recognizes = [](const Op& op) {
+            return op.f == "echo";
+          }};
 }
 
 }  // namespace eddy

@@ -2,9 +2,9 @@
 #include <utility>
 
 #include "tests/eddy/checkers/counter.hpp"
-#include "tests/eddy/workloads/call.hpp"
-#include "tests/eddy/workloads/kinds.hpp"
+#include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 // The workloads g-counter and pn-counter. They differ only in the numbers that are added.
 
@@ -13,38 +13,30 @@ namespace {
 
 using glomers::operator""s;
 
-class CounterClient final : public Client {
- public:
-  void invoke(const Invocation& invocation, ClientPort& port, Done done) override {
-    Request request = {
-        {{"type", "add"}, {"delta", invocation.value}}, {"add_ok"}, OnError::always_info};
-    if (invocation.f == "read")
-      request = {
-          {{"type", "read"}}, {"read_ok", {{"value", shape::integer}}}, OnError::always_info};
-    call(port, invocation, request, done);
-  }
-};
+void counter_client(const Invocation& invocation, ClientPort& port, Done done) {
+  Request request = {
+      {{"type", "add"}, {"delta", invocation.value}}, {"add_ok"}, OnError::always_info};
+  if (invocation.f == "read")
+    request = {{{"type", "read"}}, {"read_ok", {{"value", shape::integer}}}, OnError::always_info};
+  call(port, invocation, request, done);
+}
 
-class Counter final : public EndsWithReads {
- public:
-  explicit Counter(bool only_grows) : only_grows_(only_grows) {}
+Invocation next_pn_counter(int /*thread*/, Random& random) {
+  if (random.chance(0.5)) return {"read", nullptr};
+  return {"add", static_cast<std::int64_t>(random.below(10)) - 5};
+}
 
-  std::unique_ptr<Client> open_client() override { return std::make_unique<CounterClient>(); }
+/// Maelstrom drops the negative deltas of pn-counter. That leaves two reads for each add.
+Invocation next_g_counter(int /*thread*/, Random& random) {
+  if (random.below(3) != 0) return {"read", nullptr};
+  return {"add", random.below(5)};
+}
 
-  /// Maelstrom draws as many reads as deltas from -5 to 4, and then drops the negative deltas of
-  /// g-counter. That leaves two reads for each add.
-  Invocation next(Random& random) override {
-    if (only_grows_) {
-      if (random.below(3) != 0) return {"read", nullptr};
-      return {"add", random.below(5)};
-    }
-    if (random.chance(0.5)) return {"read", nullptr};
-    return {"add", static_cast<std::int64_t>(random.below(10)) - 5};
-  }
-
- private:
-  bool only_grows_;
-};
+Workload make_counter(Invocation (*next)(int, Random&)) {
+  return {.next = next,
+          .client = counter_client,
+          .next_final = each_thread({{.f = "read", .final = true}})};
+}
 
 /// While all nodes are connected, no read may miss adds that were acknowledged 5 s before.
 CheckResult check_sum_propagation(const History& history, const WorkloadOptions& options) {
@@ -72,9 +64,9 @@ CheckResult check_sum_propagation(const History& history, const WorkloadOptions&
 
 WorkloadKind g_counter_kind() {
   return {.name = "g-counter",
-          .make = [](const auto&) { return std::make_unique<Counter>(/*only_grows=*/true); },
+          .make = [](const auto&) { return make_counter(next_g_counter); },
           .check = check_counter,
-          .takes =
+          .recognizes =
               [](const Op& op) {
                 if (op.f == "read") return op.value.is_number();
                 return op.f == "add" && !(is_int64(op.value) && op.value.get<std::int64_t>() < 0);
@@ -85,9 +77,9 @@ WorkloadKind g_counter_kind() {
 WorkloadKind pn_counter_kind() {
   return {
       .name = "pn-counter",
-      .make = [](const auto&) { return std::make_unique<Counter>(/*only_grows=*/false); },
+      .make = [](const auto&) { return make_counter(next_pn_counter); },
       .check = check_counter,
-      .takes =
+      .recognizes =
           [](const Op& op) { return op.f == "add" || (op.f == "read" && op.value.is_number()); }};
 }
 

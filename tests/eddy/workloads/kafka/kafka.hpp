@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -8,8 +9,25 @@
 #include <vector>
 
 #include "tests/eddy/checkers/findings.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
+
+/// Sorts keys that are decimal numbers by their value.
+struct KeyOrder {
+  bool operator()(const std::string& a, const std::string& b) const {
+    return a.size() != b.size() ? a.size() < b.size() : a < b;
+  }
+};
+
+/// An offset for each key.
+using Offsets = std::map<std::string, std::int64_t, KeyOrder>;
+
+/// Sets the key's offset unless it is higher already.
+inline void update_max(Offsets& offsets, const std::string& key, std::int64_t offset) {
+  std::int64_t& highest = offsets.try_emplace(key, offset).first->second;
+  highest = std::max(highest, offset);
+}
 
 struct KafkaLog;
 struct KafkaOp;
@@ -84,5 +102,19 @@ struct KafkaHistory {
 
 /// Throws OpError if a value does not have the form that HISTORY.md describes.
 KafkaHistory read_kafka_history(const History& history);
+
+/// Judges a history as jepsen.tests.kafka does. Figures: "error-types", "bad-error-types", "counts"
+/// (by type), "unseen" and "worst-realtime-lag". The verdict is unknown where the real checker
+/// throws an exception: "null-pointer", "index-out-of-bounds", "no-writer-of-value".
+CheckResult check_kafka(const History& history);
+
+/// The longest time that a message had been known when a poll began that did not reach it:
+/// {"time": s, "lag": s}, and "process" and "key" if there was any.
+Json worst_realtime_lag(const KafkaHistory& history);
+
+/// Judges how soon messages become visible. If a path of working links has led from each node to
+/// each other for 3 s, a poll must return something of every key in which a message beyond the
+/// poll's offset has been known for 3 s. Twenty mean latencies come on top.
+CheckResult check_poll_propagation(const History& history, const WorkloadOptions& options);
 
 }  // namespace eddy

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "tests/eddy/history/test_script.hpp"
-#include "tests/eddy/workloads/check.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 

@@ -1,11 +1,10 @@
-#include "tests/eddy/workloads/kafka/kafka_log.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <stdexcept>
 
 #include "tests/eddy/checkers/values.hpp"
+#include "tests/eddy/workloads/kafka/kafka.hpp"
 
 namespace eddy {
 namespace {

@@ -1,30 +1,29 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "tests/eddy/workloads/kinds.hpp"
 #include "tests/eddy/workloads/test_port.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 using namespace eddy;
 
 namespace {
 
-std::vector<RpcResult> set_up_client(FakePort& port, const std::string& topology, int node_count) {
+bool sets_up(FakePort& port, const std::string& topology, int node_count) {
   WorkloadOptions options;
   options.topology = topology;
   for (int i = 0; i < node_count; ++i) options.nodes.push_back("n" + std::to_string(i));
-  std::vector<RpcResult> results;
-  make_workload("broadcast", options)->open_client()->set_up(port, [&](const RpcResult& result) {
-    results.push_back(result);
-  });
+  std::vector<bool> results;
+  set_up(port, make_workload("broadcast", options).set_up,
+         [&](const auto& error) { results.push_back(!error); });
   REQUIRE(results.size() == 1);
-  return results;
+  return results[0];
 }
 
 /// The topology that a client sends to its node.
 Json topology_of(const std::string& name, int node_count) {
   FakePort port;
   port.reply({{"type", "topology_ok"}});
-  CHECK(set_up_client(port, name, node_count)[0].ok());
+  CHECK(sets_up(port, name, node_count));
   CHECK(port.requests.at(0)["type"] == "topology");
   return port.requests.at(0)["topology"];
 }
@@ -68,8 +67,8 @@ TEST_CASE("an unknown topology is refused") {
 TEST_CASE("set-up fails if the node does not accept the topology") {
   FakePort error;
   error.fail(glomers::ErrorCode::not_supported, "nope");
-  CHECK_FALSE(set_up_client(error, "grid", 3)[0].ok());
+  CHECK_FALSE(sets_up(error, "grid", 3));
   FakePort other_reply;
   other_reply.reply({{"type", "topology_ok"}, {"n", 1}});
-  CHECK_FALSE(set_up_client(other_reply, "grid", 3)[0].ok());
+  CHECK_FALSE(sets_up(other_reply, "grid", 3));
 }

@@ -5,8 +5,8 @@
 #include "glomers/random.hpp"
 #include "tests/catch.hpp"
 #include "tests/eddy/checkers/txn/txn_cycles.hpp"
-#include "tests/eddy/workloads/txn_rw_register/check_txn_rw_register.hpp"
-#include "tests/eddy/workloads/txn_rw_register/test_txn_script.hpp"
+#include "tests/eddy/workloads/txn/test_txn_script.hpp"
+#include "tests/eddy/workloads/txn/transactions.hpp"
 
 using namespace eddy;
 

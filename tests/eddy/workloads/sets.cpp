@@ -1,11 +1,18 @@
+// The workloads broadcast and g-set.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
+#include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/set_full.hpp"
 #include "tests/eddy/checkers/values.hpp"
-#include "tests/eddy/workloads/call.hpp"
-#include "tests/eddy/workloads/kinds.hpp"
+#include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 namespace {
@@ -58,49 +65,27 @@ Json make_topology(const std::string& topology, const std::vector<std::string>& 
   return neighbours;
 }
 
-class BroadcastClient final : public Client {
- public:
-  explicit BroadcastClient(Json topology) : topology_(std::move(topology)) {}
+void broadcast_client(const Invocation& invocation, ClientPort& port, Done done) {
+  Request request = {{{"type", "broadcast"}, {"message", invocation.value}}, {"broadcast_ok"}};
+  if (invocation.f == "read")
+    request = {{{"type", "read"}}, {"read_ok", {{"messages", shape::list}}}, OnError::always_fail};
+  call(port, invocation, request, done);
+}
 
-  void set_up(ClientPort& port, std::function<void(const RpcResult&)> done) override {
-    port.rpc({{"type", "topology"}, {"topology", topology_}}, [done](const RpcResult& result) {
-      if (!result.ok()) return done(result);
-      const auto fault = find_schema_error(*result.value, {"topology_ok"});
-      if (!fault) return done(result);
-      done({{}, glomers::RpcError(glomers::ErrorCode::malformed_request, fault->text())});
-    });
-  }
+/// Generates as many reads as writes of the values 0, 1, 2, ...
+auto reads_and(const char* write) {
+  return [write, value = std::int64_t{0}](int, Random& random) mutable {
+    return random.chance(0.5) ? Invocation{"read"} : Invocation{write, value++};
+  };
+}
 
-  void invoke(const Invocation& invocation, ClientPort& port, Done done) override {
-    Request request = {{{"type", "broadcast"}, {"message", invocation.value}}, {"broadcast_ok"}};
-    if (invocation.f == "read")
-      request = {
-          {{"type", "read"}}, {"read_ok", {{"messages", shape::list}}}, OnError::always_fail};
-    call(port, invocation, request, done);
-  }
-
- private:
-  Json topology_;
-};
-
-class Broadcast final : public EndsWithReads {
- public:
-  explicit Broadcast(const WorkloadOptions& options)
-      : topology_(make_topology(options.topology, options.nodes)) {}
-
-  std::unique_ptr<Client> open_client() override {
-    return std::make_unique<BroadcastClient>(topology_);
-  }
-
-  Invocation next(Random& random) override {
-    if (random.chance(0.5)) return {"read", nullptr};
-    return {"broadcast", next_message_++};
-  }
-
- private:
-  Json topology_;
-  std::int64_t next_message_ = 0;
-};
+Workload make_broadcast(const WorkloadOptions& options) {
+  const Json topology = make_topology(options.topology, options.nodes);
+  return {.next = reads_and("broadcast"),
+          .client = broadcast_client,
+          .set_up = {Request{{{"type", "topology"}, {"topology", topology}}, {"topology_ok"}}},
+          .next_final = each_thread({{.f = "read", .final = true}})};
+}
 
 /// A value that a node has acknowledged must be in all reads from nodes that have been connected to
 /// it for 5 s, or for 2 s if there is no partition.
@@ -131,19 +116,72 @@ CheckResult check_value_propagation(const History& history, const WorkloadOption
   return stale.result();
 }
 
+void g_set_client(const Invocation& invocation, ClientPort& port, Done done) {
+  Request request = {
+      {{"type", "add"}, {"element", invocation.value}}, {"add_ok"}, OnError::always_info};
+  if (invocation.f == "read")
+    request = {{{"type", "read"}}, {"read_ok", {{"value", shape::list}}}, OnError::always_info};
+  call(port, invocation, request, done);
+}
+
+/// Maelstrom does not mark its last reads as final.
+Workload make_g_set(const WorkloadOptions&) {
+  return {.next = reads_and("add"), .client = g_set_client, .next_final = each_thread({{"read"}})};
+}
+
+/// Judges the history with check_set_full(). The verdict is unknown where Maelstrom's checker
+/// throws an exception.
+CheckResult check_g_set(const History& history, const CheckOptions&) {
+  // It sorts the elements, so any two must have an order. 1 and 1.0 have none.
+  auto is_less = [](const Json& a, const Json& b) {
+    const int order = compare_values(a, b);
+    if (order == 0 && !same_value(a, b))
+      throw NotComparable(
+          fmt::format("{} and {} are different, but equal in order", quote(a), quote(b)));
+    return order < 0;
+  };
+  try {
+    std::set<Json, decltype(is_less)> elements(is_less);
+    for (const Op& op : history) {
+      if (op.process == nemesis_process) continue;
+      if (op.f != "add" && op.f != "read") throw OpError(op, "it is neither add nor read");
+      if (op.f == "add" && op.type == OpType::invoke) elements.insert(op.value);
+    }
+    return check_set_full(history, "add");
+  } catch (const OpError& error) {
+    const auto op = std::find_if(history.begin(), history.end(),
+                                 [&](const Op& each) { return each.index == error.index; });
+    return unknown_result("invalid-op",
+                          Sentence("{} ended its {} with {}, on which Maelstrom's checker fails.",
+                                   client_of(*op), op->f, quote(op->value)));
+  } catch (const NotComparable& error) {
+    return unknown_result("not-comparable", std::string(error.what()) + '.');
+  }
+}
+
 }  // namespace
 
 WorkloadKind broadcast_kind() {
   return {.name = "broadcast",
-          .make = [](const auto& options) { return std::make_unique<Broadcast>(options); },
+          .make = make_broadcast,
           .check = [](const auto& history,
                       const auto&) { return check_set_full(history, "broadcast"); },
-          .takes =
+          .recognizes =
               [](const Op& op) {
                 return op.f == "broadcast" || (op.f == "read" && op.value.is_array());
               },
           .check_propagation = check_value_propagation,
           .page = {{"operations", {{"broadcast", "value"}, {"read", "values"}}},
+                   {"plots", Json::array({"stable-latency"})}}};
+}
+
+WorkloadKind g_set_kind() {
+  return {.name = "g-set",
+          .make = make_g_set,
+          .check = check_g_set,
+          .recognizes =
+              [](const Op& op) { return op.f == "add" || (op.f == "read" && op.value.is_array()); },
+          .page = {{"operations", {{"add", "value"}, {"read", "values"}}},
                    {"plots", Json::array({"stable-latency"})}}};
 }
 

@@ -1,4 +1,4 @@
-#include "tests/eddy/workloads/call.hpp"
+#include "tests/eddy/workloads/client.hpp"
 
 #include <fmt/format.h>
 
@@ -68,21 +68,23 @@ const Shape completed_appends = {"a list of [\"append\", key, element] and [\"r\
 }  // namespace shape
 
 std::optional<SchemaError> find_schema_error(const Json& reply, const ReplySchema& schema) {
-  const auto fault = [&](const std::string& text) { return SchemaError{text, quote(reply)}; };
-  if (type_of(reply) != schema.type) return fault(fmt::format("type must be \"{}\"", schema.type));
+  const auto mismatch = [&](const std::string& text) { return SchemaError{text, quote(reply)}; };
+  if (type_of(reply) != schema.type)
+    return mismatch(fmt::format("type must be \"{}\"", schema.type));
   std::set<std::string> expected = {"type", "in_reply_to", "msg_id"};
   for (const auto& [name, shape] : schema.fields) {
     const Json* const value = find_ptr(reply, name);
-    if (!value) return fault(fmt::format("field '{}' is missing", name));
+    if (!value) return mismatch(fmt::format("field '{}' is missing", name));
     if (!shape.matches(*value))
-      return fault(fmt::format("field '{}' must be {}", name, shape.description));
+      return mismatch(fmt::format("field '{}' must be {}", name, shape.description));
     expected.insert(name);
   }
   for (const auto& [name, value] : reply.items())
     if (!schema.has_more && !expected.contains(name))
-      return fault(fmt::format("field '{}' does not belong to {}", cut_short(name), schema.type));
+      return mismatch(
+          fmt::format("field '{}' does not belong to {}", cut_short(name), schema.type));
   if (reply.contains("msg_id") && !is_integer(reply["msg_id"]))
-    return fault("field 'msg_id' must be an integer");
+    return mismatch("field 'msg_id' must be an integer");
   return std::nullopt;
 }
 
@@ -92,10 +94,21 @@ void call(ClientPort& port, const Invocation& invocation, Request request, Done 
     if (!result.ok()) return done(completion_of(*result.error, request.on_error, value));
     const Json& reply = *result.value;
     if (const auto error = find_schema_error(reply, request.reply))
-      return done({OpType::info, value, Json::array({malformed_reply, error->fault, error->got})});
+      return done({OpType::info, value, Json::array({malformed_reply, error->reason, error->got})});
     if (on_reply) return on_reply(reply);
     const std::vector<ReplySchema::Field>& fields = request.reply.fields;
     done({OpType::ok, fields.empty() ? value : reply[fields.front().name]});
+  });
+}
+
+void set_up(ClientPort& port, std::span<const Request> requests,
+            const std::function<void(std::optional<std::string>)>& done) {
+  if (requests.empty()) return done(std::nullopt);
+  port.rpc(requests[0].body, [=, &port](const RpcResult& result) {
+    if (!result.ok()) return done(result.error->what());
+    const auto error = find_schema_error(*result.value, requests[0].reply);
+    if (error && !requests[0].reply.type.empty()) return done(error->text());
+    set_up(port, requests.subspan(1), done);
   });
 }
 

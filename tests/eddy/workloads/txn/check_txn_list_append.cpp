@@ -1,5 +1,3 @@
-#include "tests/eddy/workloads/txn_list_append/check_txn_list_append.hpp"
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -9,6 +7,7 @@
 
 #include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/txn/txn_anomalies.hpp"
+#include "tests/eddy/workloads/txn/transactions.hpp"
 
 namespace eddy {
 namespace {

@@ -4,7 +4,7 @@
 #include "tests/eddy/checkers/test_findings.hpp"
 #include "tests/eddy/checkers/txn/txn_models.hpp"
 #include "tests/eddy/history/test_script.hpp"
-#include "tests/eddy/workloads/txn_rw_register/test_txn_script.hpp"
+#include "tests/eddy/workloads/txn/test_txn_script.hpp"
 
 using namespace eddy;
 

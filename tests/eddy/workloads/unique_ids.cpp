@@ -4,25 +4,20 @@
 
 #include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/values.hpp"
-#include "tests/eddy/workloads/call.hpp"
-#include "tests/eddy/workloads/kinds.hpp"
+#include "tests/eddy/workloads/client.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 namespace {
 
-class UniqueIdsClient final : public Client {
- public:
-  void invoke(const Invocation& invocation, ClientPort& port, Done done) override {
-    call(port, invocation, {{{"type", "generate"}}, {"generate_ok", {{"id", shape::any}}}}, done);
-  }
-};
+void unique_ids_client(const Invocation& invocation, ClientPort& port, Done done) {
+  call(port, invocation, {{{"type", "generate"}}, {"generate_ok", {{"id", shape::any}}}}, done);
+}
 
-class UniqueIds final : public Workload {
- public:
-  std::unique_ptr<Client> open_client() override { return std::make_unique<UniqueIdsClient>(); }
-  bool reusable_clients() const override { return true; }
-  Invocation next(Random&) override { return {"generate", nullptr}; }
-};
+Workload make_unique_ids(const WorkloadOptions&) {
+  const auto next = [](int, Random&) { return Invocation{"generate", nullptr}; };
+  return {.next = next, .client = unique_ids_client, .reusable_clients = true};
+}
 
 using Ops = std::vector<const Op*>;
 
@@ -69,7 +64,7 @@ void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
 /// No id may be generated twice; ids differ if their values or types do. Figures:
 /// "attempted-count", "acknowledged-count", "duplicated-count", "duplicated", "range". The verdict
 /// is unknown if the ids cannot be compared with each other ("not-comparable").
-CheckResult check_unique_ids(const History& history) {
+CheckResult check_unique_ids(const History& history, const CheckOptions&) {
   std::size_t attempted = 0;
   Ops generated;
   ValueNumbers numbers;
@@ -108,9 +103,9 @@ CheckResult check_unique_ids(const History& history) {
 
 WorkloadKind unique_ids_kind() {
   return {.name = "unique-ids",
-          .make = [](const auto&) { return std::make_unique<UniqueIds>(); },
-          .check = [](const History& history, const auto&) { return check_unique_ids(history); },
-          .takes = [](const Op& op) { return op.f == "generate"; },
+          .make = make_unique_ids,
+          .check = check_unique_ids,
+          .recognizes = [](const Op& op) { return op.f == "generate"; },
           .page = {{"operations", {{"generate", "new-value"}}}}};
 }
 

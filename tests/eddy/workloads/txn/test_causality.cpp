@@ -3,7 +3,7 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/checkers/test_findings.hpp"
 #include "tests/eddy/history/test_script.hpp"
-#include "tests/eddy/workloads/txn_rw_register/test_txn_script.hpp"
+#include "tests/eddy/workloads/txn/test_txn_script.hpp"
 #include "tests/text.hpp"
 
 using namespace eddy;

@@ -1,0 +1,89 @@
+#include "tests/eddy/workloads/txn/transactions.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "tests/eddy/workloads/client.hpp"
+#include "tests/eddy/workloads/key_pool.hpp"
+#include "tests/eddy/workloads/workload.hpp"
+
+// The workloads txn-rw-register and txn-list-append.
+
+namespace eddy {
+namespace {
+
+/// Sends a transaction, and records the one that the node returns.
+Client txn_client(const Shape& completed) {
+  return [&completed](const Invocation& invocation, ClientPort& port, Done done) {
+    const Request request = {{{"type", "txn"}, {"txn", invocation.value}},
+                             {"txn_ok", {{"txn", completed}}}};
+    call(port, invocation, request, done, [done](const Json& reply) {
+      const Json& txn = reply["txn"];
+      done({OpType::ok, txn.is_null() ? Json::array() : txn});  // as in Maelstrom
+    });
+  };
+}
+
+/// Draws transactions of reads, ["r", key, null], and of writes, ["w" or "append", key, value].
+Workload make_txns(const WorkloadOptions& options, const char* write, const Shape& completed) {
+  KeyPool pool(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key);
+  const auto max_length = static_cast<std::uint64_t>(options.max_txn_length);
+  const auto next = [=](int, Random& random) mutable {
+    Json txn = Json::array();
+    for (std::uint64_t left = 1 + random.below(max_length); left > 0; --left) {
+      const KeyPool::Access access = pool.next(random);
+      if (access.is_write)
+        txn.push_back({write, access.key, access.value});
+      else
+        txn.push_back({"r", access.key, nullptr});
+    }
+    return Invocation{"txn", std::move(txn)};
+  };
+  return {.next = next, .client = txn_client(completed), .reusable_clients = true};
+}
+
+/// Whether it is a transaction of reads and of this kind of write.
+bool is_txn(const Op& op, const char* write) {
+  if (op.f != "txn" || !op.value.is_array() || op.value.empty()) return false;
+  const auto& micro_ops = op.value.get_ref<const Json::array_t&>();
+  return std::all_of(micro_ops.begin(), micro_ops.end(), [&](const Json& micro_op) {
+    return micro_op.is_array() && !micro_op.empty() && (micro_op[0] == "r" || micro_op[0] == write);
+  });
+}
+
+/// A transaction that reads every key.
+std::vector<Json> read_all_keys(const History& history) {
+  std::set<Json> keys;
+  for (const Op& op : history)
+    if (op.f == "txn")
+      for (const Json& micro_op : op.value) keys.insert(micro_op.at(1));
+  Json reads = Json::array();
+  for (const Json& key : keys) reads.push_back({"r", key, nullptr});
+  return {{{"type", "txn"}, {"txn", reads}}};
+}
+
+}  // namespace
+
+WorkloadKind txn_rw_register_kind() {
+  return {.name = "txn-rw-register",
+          .make = [](const auto& o) { return make_txns(o, "w", shape::completed_operations); },
+          .check = check_txn_rw_register,
+          .recognizes = [](const Op& op) { return is_txn(op, "w"); },
+          .has_transactions = true,
+          .convergence_requests = read_all_keys,
+          .check_propagation = check_register_propagation,
+          .page = {{"entry", "value"}, {"operations", {{"txn", "txn"}}}}};
+}
+
+WorkloadKind txn_list_append_kind() {
+  return {.name = "txn-list-append",
+          .make = [](const auto& o) { return make_txns(o, "append", shape::completed_appends); },
+          .check = check_txn_list_append,
+          .recognizes = [](const Op& op) { return is_txn(op, "append"); },
+          .has_transactions = true,
+          .convergence_requests = read_all_keys,
+          .page = {{"entry", "value"}, {"operations", {{"txn", "txn"}}}}};
+}
+
+}  // namespace eddy
