@@ -65,8 +65,7 @@ std::string sweep(Hunt hunt) {
     if (results.traffic && results.traffic->messages_per_operation() > hunt.max_messages)
       anomalies.insert("messages");
     if (anomalies.empty() || results.is_inconclusive()) continue;
-    return "seed " + std::to_string(hunt.test.seed) + ": " +
-           eddy::joined({anomalies.begin(), anomalies.end()}, ", ");
+    return "seed " + std::to_string(hunt.test.seed) + ": " + eddy::joined(anomalies, ", ");
   }
   return "";
 }

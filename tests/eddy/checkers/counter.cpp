@@ -4,6 +4,8 @@
 #include <map>
 #include <string>
 
+#include "tests/eddy/faults/nemesis.hpp"
+
 namespace eddy {
 namespace {
 
@@ -101,7 +103,8 @@ void check_all_reads(const History& history, CheckResult& result) {
   for (std::size_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
     if (op.process == nemesis_process) {
-      if (op.f != "kill" && op.f != "start-power-failure") continue;
+      const FaultKind* const fault = fault_begun_by(op);
+      if (!fault || !fault->has(FaultKind::kills)) continue;
       last_read.clear();  // a node that has lost its memory may lag behind for a while
       last_kill = i;
     } else if (op.f == "add" && is_int64(op.value)) {

@@ -2,6 +2,8 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/faults/nemesis.hpp"
+#include "tests/eddy/history/test_script.hpp"
+#include "tests/eddy/nodes/simulated_host.hpp"
 
 using namespace eddy;
 
@@ -104,23 +106,24 @@ TEST_CASE("pause and kill affect one node, a minority, a majority or all") {
 
 TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") {
   VirtualLoop loop;
-  bool is_on = false;
-  std::vector<Time> changes;
-  const Fault fault = {&fault_kind("kill"),
-                       [&](Random&) -> Json {
-                         is_on = true;
-                         return 1;
-                       },
-                       [&] { is_on = false; }, [&] { return loop.now() >= 100s; }};
-  Nemesis nemesis(loop, Random(5), 10s, {fault}, [&](const std::string& f, const Json& value) {
-    CHECK(is_on == (f == "kill"));
-    CHECK(value == (f == "kill" ? Json(1) : Json()));
-    changes.push_back(loop.now());
+  Network network(loop, Random(1), {});
+  Cluster cluster(loop, network, {"n0"}, [&](const std::string& id, NodeHost::OnMessage send) {
+    return std::make_unique<SimulatedHost>(
+        loop, Random(1), [](glomers::Node&) {}, id, NodeLog::Options(), send);
   });
-  nemesis.start();
+  loop.at(100s, [&] { cluster.start([] {}); });
+  std::vector<Time> changes;
+  Nemesis nemesis(loop, Random(5), 10s, {network, cluster, 0, 0},
+                  [&](const std::string& f, const Json& value) {
+                    CHECK(f == (changes.size() % 2 == 0 ? "kill" : "start"));
+                    CHECK(value.is_array() == (f == "kill"));
+                    if (f == "kill") CHECK(cluster.all_are_up() == value.empty());
+                    changes.push_back(loop.now());
+                  });
+  nemesis.start({"kill"});
   run_until(loop, 10'000s);
   CHECK((changes.size() > 900 && changes.size() < 1100));
-  CHECK(changes[0] >= 100s);  // it was not allowed to begin earlier
+  CHECK(changes[0] >= 100s);  // not before all nodes are up
   for (std::size_t i = 1; i < changes.size(); ++i) CHECK(changes[i] - changes[i - 1] <= 20s);
 
   nemesis.hold();
@@ -128,5 +131,50 @@ TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") 
   run_until(loop, 20'000s);
   CHECK(changes.size() == count);
   nemesis.stop();
-  CHECK(!is_on);
+  run_until(loop, 20'001s);
+  CHECK(cluster.all_are_up());
+}
+
+TEST_CASE("a fault lasts from its beginning to its end") {
+  const Json cut = {{"cut", Json::array()}};
+  const std::vector<FaultSpan> spans = fault_spans(Script()
+                                                       .fault("start-partition", "majority")
+                                                       .fault("start-partition", cut)  // Maelstrom
+                                                       .fault("kill", {"n1"})
+                                                       .fault("stop-partition")
+                                                       .fault("pause", {"n0"})
+                                                       .fault("start")
+                                                       .history());
+  REQUIRE(spans.size() == 3);
+  CHECK(spans[0].kind->name == "partition");
+  CHECK(spans[0].began_ns == 1'000'000);
+  CHECK(spans[0].ended_ns == 4'000'000);
+  CHECK(spans[0].value == cut);
+  CHECK(spans[1].ended_ns == 6'000'000);
+  CHECK(spans[2].overlaps(1'000'000'000'000, 1'000'000'000'000));  // it never ended
+}
+
+TEST_CASE("a fault that changes is a fault after another") {
+  const std::vector<FaultSpan> spans = fault_spans(
+      Script().fault("kill", {"n0"}).fault("kill", {"n0", "n1"}).fault("start").history());
+  REQUIRE(spans.size() == 2);
+  CHECK(spans[0].ended_ns == spans[1].began_ns);
+  CHECK(spans[0].effect_on("n1") == "");
+  CHECK(spans[1].effect_on("n1") == "dead");
+  CHECK(spans[1].has_ended());
+}
+
+TEST_CASE("the effect of a fault on a node is described") {
+  const Json cut = Json::parse(R"({"cut":[["n0","n1"], ["n1","n0"], ["n0","n2"]]})");
+  const auto effect = [](const char* fault, const Json& value, const char* node) {
+    const History history = Script().fault(fault_kind(fault).begin_f, value).history();
+    return fault_spans(history).at(0).effect_on(node);
+  };
+  CHECK(effect("partition", cut, "n0") == "cut off from n1, unable to send to n2");
+  CHECK(effect("partition", cut, "n2") == "unable to receive from n0");
+  CHECK(effect("partition", cut, "n3") == "");
+  CHECK(effect("kill", {"n0", "n2"}, "n2") == "dead");
+  CHECK(effect("kill", {"n0", "n2"}, "n1") == "");
+  CHECK(effect("slow", {"n1", "n2"}, "n1") == "on slow links");
+  CHECK(effect("loss", 0.05, "n0") == "on links that lose messages");
 }

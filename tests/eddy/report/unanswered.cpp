@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/history/faults.hpp"
+#include "tests/eddy/faults/nemesis.hpp"
 #include "tests/eddy/history/sentence.hpp"
 #include "tests/eddy/workloads/client.hpp"
 
@@ -78,9 +78,8 @@ Wait follow(const MessageLog& messages, Time began, const Op& begin, const Op& e
 
 /// Whether a fault that loses no message may have kept others from replying to the node.
 bool was_disturbed(const std::vector<FaultSpan>& faults, const Op& begin, const Op& end) {
-  static const std::set<std::string> losing = {"partition", "one-way", "loss"};
   return std::any_of(faults.begin(), faults.end(), [&](const FaultSpan& fault) {
-    return !losing.contains(fault.kind->name) && fault.overlaps(begin.time_ns, end.time_ns);
+    return !fault.kind->has(FaultKind::only_loses) && fault.overlaps(begin.time_ns, end.time_ns);
   });
 }
 
@@ -88,8 +87,8 @@ bool was_disturbed(const std::vector<FaultSpan>& faults, const Op& begin, const 
 bool was_prevented(const Trial& trial, const std::vector<FaultSpan>& faults, const Op& begin,
                    const Op& end) {
   const auto stopped_by = [&](const FaultSpan& fault) {
-    return fault.kind->stops != FaultKind::Stops::none &&
-           fault.overlaps(begin.time_ns, end.time_ns) && !fault.effect_on(begin.node).empty();
+    return fault.kind->has(FaultKind::stops) && fault.overlaps(begin.time_ns, end.time_ns) &&
+           !fault.effect_on(begin.node).empty();
   };
   const auto silenced_by = [&](const Silenced& each) {
     return each.node == begin.node && each.time - trial.began < Time(end.time_ns);
@@ -113,7 +112,7 @@ struct Requests {
 };
 
 std::string describe(const Requests& requests, const std::string& f, const Wait& wait) {
-  const std::string nodes = joined({requests.nodes.begin(), requests.nodes.end()}, ", ");
+  const std::string nodes = joined(requests.nodes, ", ");
   const std::size_t received = requests.received();
   const std::size_t replied = received - requests.unanswered;
   if (received == 1 || wait.type != f)

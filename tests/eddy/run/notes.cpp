@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "tests/eddy/history/faults.hpp"
+#include "tests/eddy/faults/nemesis.hpp"
 #include "tests/eddy/run/results.hpp"
 #include "tests/eddy/traced/traced_loop.hpp"
 
@@ -11,9 +11,7 @@ namespace eddy {
 namespace {
 
 std::string note_on_idle_faults(const TestOptions& options) {
-  std::vector<std::string> idle;
-  for (const char* name : {"partition", "one-way", "duplicate"})
-    if (std::count(options.faults.begin(), options.faults.end(), name) > 0) idle.push_back(name);
+  const Words idle = faults_with(FaultKind::between_nodes, options.faults);
   if (idle.empty() || options.node_count > 1) return "";
   return fmt::format("--nemesis {} did nothing: with one node there is no link between nodes",
                      joined(idle, ", "));
@@ -23,9 +21,7 @@ std::string note_on_load(const TestOptions& options, const Results& results,
                          const History& history) {
   if (options.rate == 0 || options.operations) return "";
   // More clients would only wait, too, if nodes do not reply although they are alive.
-  const bool nodes_stop = std::any_of(
-      options.faults.begin(), options.faults.end(),
-      [](const std::string& fault) { return fault_kind(fault).stops != FaultKind::Stops::none; });
+  const bool nodes_stop = !faults_with(FaultKind::stops, options.faults).empty();
   const auto is_timeout = [](const Op& op) { return op.error == "net-timeout"; };
   if (!nodes_stop && std::any_of(history.begin(), history.end(), is_timeout)) return "";
   const double share = results.rate / options.rate;
@@ -63,8 +59,7 @@ std::string note_on_lateness(const Lateness& lateness) {
 std::string note_on_maelstrom(const Results& results) {
   if (results.passed() || !results.passes_maelstrom) return "";
   const std::set<std::string> kinds = results.anomalies();
-  return "Maelstrom would call this test valid: it does not report " +
-         joined({kinds.begin(), kinds.end()}, ", ");
+  return "Maelstrom would call this test valid: it does not report " + joined(kinds, ", ");
 }
 
 }  // namespace

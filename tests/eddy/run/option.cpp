@@ -118,7 +118,7 @@ std::string Option::text() const {
   const Json json = value();
   if (json.is_null() || json == false) return "";
   if (json.is_string()) return json;
-  if (json.is_array()) return joined(json, ",");
+  if (json.is_array()) return joined<Words>(json, ",");
   const std::string text = json.dump();  // the shortest text that gives the same number again
   return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
 }

@@ -12,7 +12,6 @@
 
 namespace eddy {
 
-using Words = std::vector<std::string>;
 using OperationNumbers = std::vector<std::size_t>;
 
 /// Throws std::invalid_argument with this message for the user unless the condition holds.

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "tests/catch.hpp"
-#include "tests/eddy/history/faults.hpp"
+#include "tests/eddy/faults/nemesis.hpp"
 #include "tests/eddy/run/results.hpp"
 
 using namespace eddy;

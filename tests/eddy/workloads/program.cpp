@@ -128,8 +128,6 @@ std::vector<std::string> run_program(std::vector<std::string> command, const std
   return result;
 }
 
-using Words = std::vector<std::string>;
-
 /// What a program has printed for one test.
 struct Requests {
   std::vector<Request> set_up;
