@@ -20,7 +20,7 @@ struct CheckOptions {
   std::vector<std::string> services = {};
 };
 
-/// Of several verdicts the highest counts.
+/// Ordered by severity.
 enum class Verdict { valid, unknown, invalid };
 
 /// true, "unknown" or false, as in Maelstrom's results.
@@ -48,7 +48,8 @@ inline constexpr const char* mismatched_reply = "mismatched-reply";
 struct CheckResult {
   Verdict verdict = Verdict::valid;
   std::map<std::string, std::vector<Finding>> findings = {};  ///< by kind: the first eight of each
-  Json figures = Json::object();                              ///< to be printed and drawn
+  Json figures = Json::object();                              ///< for results.json
+  std::string summary = {};  ///< a line of the most important ones, for the terminal
 
   /// Adds a finding, by which the history is invalid. `values` says what the finding is about,
   /// besides the operations that the sentence names.

@@ -127,10 +127,14 @@ Json values_of(const std::vector<Element>& elements) {
   return values;
 }
 
-Json latencies_of(const std::vector<Element>& elements) {
+std::vector<std::int64_t> sorted_latencies(const std::vector<Element>& elements) {
   std::vector<std::int64_t> sorted;
   for (const Element& element : elements) sorted.push_back(element.latency_ms);
   std::sort(sorted.begin(), sorted.end());
+  return sorted;
+}
+
+Json quantiles_of(const std::vector<std::int64_t>& sorted) {
   return {{"0", quantile(sorted, 0)},
           {"0.5", quantile(sorted, 0.5)},
           {"0.95", quantile(sorted, 0.95)},
@@ -201,8 +205,13 @@ CheckResult check_set_full(const History& history, const std::string& add) {
                     {"stale-count", stale.size()},
                     {"worst-stale", worst_of(stale)},
                     {"duplicated-count", 0}};
-  if (!stable.empty()) result.figures["stable-latencies"] = latencies_of(stable);
-  if (!lost.empty()) result.figures["lost-latencies"] = latencies_of(lost);
+  if (!stable.empty()) {
+    const std::vector<std::int64_t> ms = sorted_latencies(stable);
+    result.figures["stable-latencies"] = quantiles_of(ms);
+    result.summary = fmt::format("stable      median {}, max {} ms; {} lost, {} stale\n",
+                                 quantile(ms, 0.5), ms.back(), lost.size(), stale.size());
+  }
+  if (!lost.empty()) result.figures["lost-latencies"] = quantiles_of(sorted_latencies(lost));
   if (lost.empty() && stable.empty()) {
     result.add("nothing-stable",
                "no read began after a value had been acknowledged, so there is nothing to judge.");

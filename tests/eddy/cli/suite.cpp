@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
-#include <iomanip>
 #include <iostream>
 #include <map>
 #include <memory>
@@ -83,8 +82,7 @@ Part read_part(const std::string& line) {
         "a part's name is also that of its folder, so it has only letters, "
         "digits, '_', '-' and '.': " +
         line);
-  if (!is_well_formed)
-    throw std::invalid_argument("not 'name | -w workload ... | figure<limit': " + line);
+  require(is_well_formed, "not 'name | -w workload ... | figure<limit': " + line);
   row_of(Json::object(), part.limits);  // throws for a figure that does not exist
   return part;
 }
@@ -92,7 +90,7 @@ Part read_part(const std::string& line) {
 std::vector<Part> read_parts(const SuiteOptions& options) {
   const bool is_built_in = options.table.empty();
   std::istringstream table(is_built_in ? std::string(challenge_parts) : read_file(options.table));
-  const std::string only = "," + options.only + ",";
+  const Words only = split(options.only, ',');
   std::vector<Part> parts;
   std::set<std::string> names;
   std::set<std::string> known;  // parts and groups
@@ -103,9 +101,7 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
       throw std::invalid_argument("a part is a single test, without --seeds: " + line);
     const std::string group = part.name.substr(0, part.name.find('-'));  // 6b of 6b-partition
     known.insert({part.name, group});
-    if (only != ",," && !contains(only, "," + part.name + ",") &&
-        !contains(only, "," + group + ","))
-      continue;
+    if (!only.empty() && !contains(only, part.name) && !contains(only, group)) continue;
     const auto end = std::min(part.options.find(" -- "), part.options.size());
     std::string node_arguments = part.options.substr(end);
     // The built-in table's arguments are for this project's nodes.
@@ -114,15 +110,12 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
     if (options.quick)
       part.options += " --time-limit 5 --nemesis-interval 1";  // the last one counts
     part.options += node_arguments;
-    if (!names.insert(part.name).second)
-      throw std::invalid_argument("two parts are named " + part.name);
+    require(names.insert(part.name).second, "two parts are named " + part.name);
     if (!contains(part.options, "--bin") && !fs::is_directory(options.bin_dir))
       throw std::invalid_argument("--bin-dir is missing: the folder with your programs");
     parts.push_back(part);
   }
-  std::istringstream asked(options.only);
-  for (std::string word; std::getline(asked, word, ',');)
-    if (!known.contains(word)) throw std::invalid_argument("no such part: " + word);
+  for (const std::string& word : only) require(known.contains(word), "no such part: " + word);
   if (names.empty()) throw std::invalid_argument(options.table + " has no tests");
   return parts;
 }
@@ -203,9 +196,8 @@ Json description_of(const Part& part) {
 
 void print(const Json& row) {
   const auto text = [&](const char* field) { return row[field].get<std::string>(); };
-  std::cout << std::left << std::setw(15) << text("name") << std::setw(11) << text("verdict")
-            << figures_text(row) << '\n';
-  if (!text("why").empty()) std::cout << std::setw(26) << "" << text("why") << '\n';
+  std::cout << fmt::format("{:15}{:11}{}\n", text("name"), text("verdict"), figures_text(row));
+  if (!text("why").empty()) std::cout << fmt::format("{:26}{}\n", "", text("why"));
   std::cout << std::flush;
 }
 
@@ -296,35 +288,28 @@ int run(const SuiteOptions& options) {
 
 }  // namespace
 
-Command suite_command() {
-  const auto options = std::make_shared<SuiteOptions>();
-  const auto run_suite = [options](const std::set<std::string>&) {
-    for (const std::string& path : {options->table, options->bin_dir, options->maelstrom})
-      if (!path.empty() && path != solutions_folder() && !fs::exists(path))
-        throw std::invalid_argument("there is no " + path);
-    if (options->simulate && !options->maelstrom.empty())
-      throw std::invalid_argument("--simulate and --maelstrom exclude each other");
-    if (!options->maelstrom.empty()) {  // its script looks for files beside itself
-      const fs::path program = fs::canonical(options->maelstrom);
-      options->maelstrom = fs::is_directory(program) ? program / "maelstrom" : program;
-    }
-    return run(*options);
-  };
-  return {"suite",
-          "runs all parts of the Gossip Glomers, or tests of your own",
-          {{"bin-dir", &options->bin_dir,
-            "folder with your programs: broadcast, unique_ids.py, maelstrom-kafka, ..."},
-           {"only", &options->only, "run only these parts, comma-separated: 3d,5c"},
-           {"quick", &options->quick, "send requests for only 5 s in each part"},
-           {"simulate", &options->simulate, "run the nodes in virtual time"},
-           {"maelstrom", &options->maelstrom,
-            "run the tests with the real Maelstrom: its folder, or its script"},
-           {"json", &options->json, "print the table as JSON"},
-           store_option(options->store)},
-          run_suite,
-          &options->table,
-          "eddy suite [FILE]: FILE has a test of your own in each line. The default are the Gossip "
-          "Glomers."};
+int suite_command(const Arguments& line) {
+  SuiteOptions options;
+  line.parse({{"bin-dir", &options.bin_dir,
+               "folder with your programs: broadcast, unique_ids.py, maelstrom-kafka, ..."},
+              {"only", &options.only, "run only these parts, comma-separated: 3d,5c"},
+              {"quick", &options.quick, "send requests for only 5 s in each part"},
+              {"simulate", &options.simulate, "run the nodes in virtual time"},
+              {"maelstrom", &options.maelstrom,
+               "run the tests with the real Maelstrom: its folder, or its script"},
+              {"json", &options.json, "print the table as JSON"},
+              store_option(options.store)},
+             &options.table);
+  for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
+    if (!path.empty() && path != solutions_folder() && !fs::exists(path))
+      throw std::invalid_argument("there is no " + path);
+  if (options.simulate && !options.maelstrom.empty())
+    throw std::invalid_argument("--simulate and --maelstrom exclude each other");
+  if (!options.maelstrom.empty()) {  // its script looks for files beside itself
+    const fs::path program = fs::canonical(options.maelstrom);
+    options.maelstrom = fs::is_directory(program) ? program / "maelstrom" : program;
+  }
+  return run(options);
 }
 
 }  // namespace eddy

@@ -94,7 +94,8 @@ bool was_prevented(const Trial& trial, const std::vector<FaultSpan>& faults, con
     return each.node == begin.node && each.time - trial.began < Time(end.time_ns);
   };
   return std::any_of(faults.begin(), faults.end(), stopped_by) ||
-         std::any_of(trial.silenced.begin(), trial.silenced.end(), silenced_by);
+         std::any_of(trial.violations.silenced.begin(), trial.violations.silenced.end(),
+                     silenced_by);
 }
 
 /// The requests of one kind to which nodes could have replied.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 #include <sstream>
 #include <stdexcept>
 #include <type_traits>
@@ -85,6 +86,22 @@ void parse(const Option& option, const std::string& text, T& value) {
   }
 }
 
+/// Levenshtein's distance. row[j] is the distance between the letters of `a` so far and the first j
+/// letters of `b`.
+std::size_t edit_distance(const std::string& a, const std::string& b) {
+  std::vector<std::size_t> row(b.size() + 1);
+  std::iota(row.begin(), row.end(), std::size_t{0});
+  for (const char letter : a) {
+    std::size_t diagonal = row[0]++;
+    for (std::size_t j = 0; j < b.size(); ++j) {
+      const std::size_t replaced = diagonal + (letter != b[j]);
+      diagonal = row[j + 1];
+      row[j + 1] = std::min({replaced, row[j] + 1, row[j + 1] + 1});
+    }
+  }
+  return row.back();
+}
+
 /// The option that a word such as --rate or -w names.
 const Option& option_named(const std::string& word, const std::vector<Option>& options) {
   Words names;
@@ -93,10 +110,7 @@ const Option& option_named(const std::string& word, const std::vector<Option>& o
     if (word == names.back() || (option.letter != 0 && word == std::string{'-', option.letter}))
       return option;
   }
-  const auto meant = nearest(word, names);
-  if (!meant) throw std::invalid_argument("there is no option " + word);
-  throw std::invalid_argument(
-      fmt::format("there is no option {} (did you mean {}?)", word, *meant));
+  throw std::invalid_argument("there is no option " + word + suggestion(word, names));
 }
 
 }  // namespace
@@ -157,6 +171,15 @@ std::set<std::string> parse_options(const Words& words, const std::vector<Option
     option.set(has_begun ? option.text() + ',' + text : text);
   }
   return given;
+}
+
+std::string suggestion(const std::string& word, const Words& names) {
+  const auto distance = [&](const std::string& name) {
+    return name.starts_with(word) ? 0 : edit_distance(word, name);
+  };
+  const std::string nearest = std::ranges::min(names, {}, distance);
+  const bool is_near = distance(nearest) <= std::max<std::size_t>(2, word.size() / 3);
+  return is_near ? fmt::format(" (did you mean {}?)", nearest) : "";
 }
 
 std::string describe(const std::vector<Option>& options) {

@@ -50,6 +50,9 @@ struct Option {
 std::set<std::string> parse_options(const Words& words, const std::vector<Option>& options,
                                     std::string* operand = nullptr);
 
+/// " (did you mean --rate?)" if one of the names begins with the word or is spelt nearly like it.
+std::string suggestion(const std::string& word, const Words& names);
+
 /// The options with their defaults, for --help. Those without a help text are left out.
 std::string describe(const std::vector<Option>& options);
 

@@ -18,8 +18,7 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
     const Results& results = trial.results;
     if (results.passed()) return {{"notes", trial.notes}};
     if (results.is_inconclusive()) return "inconclusive";
-    const std::set<std::string> kinds = results.anomalies();
-    return {joined(kinds, ", ") + results.failure, why(results)};
+    return {joined(results.anomalies(), ", ") + results.failure, why(results)};
   };
   const auto count = [&](std::uint64_t number, const JobResult& job) {
     const std::uint64_t seed = test.seed + number;
