@@ -1,12 +1,17 @@
 #pragma once
 
 #include <fcntl.h>
+#include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <string>
 #include <system_error>
+#include <vector>
+
+#include "tests/platform.hpp"
+#include "tests/text.hpp"
 
 /// Throws std::system_error for the system call that has just failed.
 [[noreturn]] inline void throw_errno(const std::string& what) {
@@ -31,4 +36,38 @@ inline Pipe make_pipe() {
   if (pipe(ends) != 0) throw_errno("pipe");
   for (const int end : ends) fcntl(end, F_SETFD, FD_CLOEXEC);
   return {ends[0], ends[1]};
+}
+
+/// Appends what can be read from the pipe. Returns false at its end.
+inline bool read_available(int fd, std::string& text) {
+  char buffer[1 << 16];
+  const ssize_t count = read(fd, buffer, sizeof buffer);
+  if (count > 0) text.append(buffer, static_cast<std::size_t>(count));
+  return count > 0 || (count < 0 && (errno == EINTR || errno == EAGAIN));
+}
+
+/// Removes the complete lines from the text, and returns them.
+inline std::vector<std::string> take_lines(std::string& text) {
+  const std::size_t end = text.rfind('\n') + 1;  // 0 if there is none
+  std::vector<std::string> lines = split(text.substr(0, end), '\n');
+  text.erase(0, end);
+  return lines;
+}
+
+/// After fork(): gives the child these standard files and a process group of its own.
+inline void set_up_child(int input, int output, int errors) {
+  end_with_parent();
+  setpgid(0, 0);
+  signal(SIGPIPE, SIG_DFL);
+  dup2(input, STDIN_FILENO);
+  dup2(output, STDOUT_FILENO);
+  dup2(errors, STDERR_FILENO);
+}
+
+/// Replaces this process with the command, whose first word is a file. Returns only with errno set.
+inline void exec_command(std::vector<std::string> command) {
+  std::vector<char*> words;
+  for (std::string& word : command) words.push_back(word.data());
+  words.push_back(nullptr);
+  execv(words[0], words.data());
 }

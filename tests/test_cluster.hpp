@@ -9,7 +9,7 @@
 #include "glomers/program.hpp"
 #include "tests/eddy/net/network.hpp"
 #include "tests/eddy/nodes/cluster.hpp"
-#include "tests/eddy/nodes/log_checker.hpp"
+#include "tests/eddy/nodes/simulated_host.hpp"
 #include "tests/eddy/time/scheduler.hpp"
 
 namespace glomers {

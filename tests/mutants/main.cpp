@@ -11,7 +11,7 @@
 
 #include "tests/eddy/explore/explorer.hpp"
 #include "tests/eddy/history/sentence.hpp"
-#include "tests/eddy/search/workers.hpp"
+#include "tests/eddy/search/process_pool.hpp"
 #include "tests/mutants/catalogue.hpp"
 
 namespace mutants {

@@ -1,9 +1,8 @@
-#include "tests/eddy/checkers/counter.hpp"
-
 #include <algorithm>
 #include <map>
 #include <string>
 
+#include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/faults/nemesis.hpp"
 
 namespace eddy {
@@ -59,7 +58,7 @@ std::vector<Range> acceptable_sums(const History& history) {
     std::vector<Range> all = sums;
     for (const auto& [low, high] : sums)
       all.push_back({exact_sum(low, delta), exact_sum(high, delta)});
-    std::sort(all.begin(), all.end(), [](Range a, Range b) { return a.low < b.low; });
+    std::ranges::sort(all, [](Range a, Range b) { return a.low < b.low; });
     sums.clear();
     for (const Range& range : all)
       if (sums.empty() || range.low > sums.back().high + 1)
@@ -160,14 +159,13 @@ CheckResult check_or_throw(const History& history, const CheckOptions& options) 
   for (const auto& [low, high] : sums) acceptable.push_back(Json::array({low, high}));
   CheckResult result;
   check_all_reads(history, result);
-  const bool uses_seq_kv =
-      std::count(options.services.begin(), options.services.end(), "seq-kv") > 0;
+  const bool uses_seq_kv = contains(options.services, "seq-kv");
   for (const Op* read : reads) {
     values.push_back(read->value);
     const Sentence who_read("{} read {} at the end", client_of(*read), quote(read->value));
     const auto value = read->value.get<std::int64_t>();
-    if (std::none_of(sums.begin(), sums.end(),
-                     [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
+    if (std::ranges::none_of(sums,
+                             [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
       errors.push_back(to_json(*read));
       Sentence sentence("{}, but {}", who_read, right_sum(history, sums, value));
       if (uses_seq_kv && value < sums.front().low)

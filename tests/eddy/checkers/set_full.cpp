@@ -1,11 +1,9 @@
-#include "tests/eddy/checkers/set_full.hpp"
-
 #include <algorithm>
 #include <utility>
 #include <vector>
 
+#include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/checkers/findings.hpp"
-#include "tests/eddy/checkers/stats.hpp"
 #include "tests/eddy/checkers/values.hpp"
 
 namespace eddy {
@@ -47,8 +45,8 @@ class ElementScanner {
       if (op.f == "read" && op.type == OpType::ok) on_read(*other_half(op), op);
     }
     std::erase_if(elements_, [](const Element& element) { return !element.added; });
-    std::stable_sort(elements_.begin(), elements_.end(),
-                     [](const Element& a, const Element& b) { return a.value < b.value; });
+    std::ranges::stable_sort(elements_,
+                             [](const Element& a, const Element& b) { return a.value < b.value; });
     return std::move(elements_);
   }
 
@@ -130,7 +128,7 @@ Json values_of(const std::vector<Element>& elements) {
 std::vector<std::int64_t> sorted_latencies(const std::vector<Element>& elements) {
   std::vector<std::int64_t> sorted;
   for (const Element& element : elements) sorted.push_back(element.latency_ms);
-  std::sort(sorted.begin(), sorted.end());
+  std::ranges::sort(sorted);
   return sorted;
 }
 
@@ -144,9 +142,9 @@ Json quantiles_of(const std::vector<std::int64_t>& sorted) {
 
 /// The 8 elements with the highest latency; of equal ones the greater element comes first.
 Json worst_of(std::vector<Element> stale) {
-  std::reverse(stale.begin(), stale.end());
-  std::stable_sort(stale.begin(), stale.end(),
-                   [](const Element& a, const Element& b) { return a.latency_ms > b.latency_ms; });
+  std::ranges::reverse(stale);
+  std::ranges::stable_sort(
+      stale, [](const Element& a, const Element& b) { return a.latency_ms > b.latency_ms; });
   if (stale.size() > 8) stale.resize(8);
   Json worst = Json::array();
   for (const Element& element : stale)

@@ -1,4 +1,4 @@
-#include "tests/eddy/checkers/stats.hpp"
+#include "tests/eddy/checkers/checkers.hpp"
 
 namespace eddy {
 
@@ -15,7 +15,7 @@ StatsByF operation_stats(const History& history) {
       latencies_ms[op.f].push_back(glomers::to_ms(Time(op.time_ns - history[pairs[i]].time_ns)));
   }
   for (auto& [f, sorted] : latencies_ms) {
-    std::sort(sorted.begin(), sorted.end());
+    std::ranges::sort(sorted);
     OperationStats& stats = by_f[f];
     stats.p50_ms = quantile(sorted, 0.5);
     stats.p95_ms = quantile(sorted, 0.95);
@@ -33,7 +33,7 @@ OperationStats sum_of(const StatsByF& stats) {
 }
 
 double achieved_rate(const History& history, Time main_phase) {
-  const auto begun = std::count_if(history.begin(), history.end(), [&](const Op& op) {
+  const auto begun = std::ranges::count_if(history, [&](const Op& op) {
     return op.process != nemesis_process && op.type == OpType::invoke &&
            op.time_ns < main_phase.count();
   });

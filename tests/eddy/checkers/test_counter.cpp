@@ -2,7 +2,7 @@
 
 #include "glomers/random.hpp"
 #include "tests/catch.hpp"
-#include "tests/eddy/checkers/counter.hpp"
+#include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/checkers/test_findings.hpp"
 #include "tests/eddy/history/test_script.hpp"
 #include "tests/text.hpp"

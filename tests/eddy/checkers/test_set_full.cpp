@@ -1,5 +1,5 @@
 #include "tests/catch.hpp"
-#include "tests/eddy/checkers/set_full.hpp"
+#include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/checkers/test_findings.hpp"
 #include "tests/eddy/history/test_script.hpp"
 

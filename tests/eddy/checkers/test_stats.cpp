@@ -1,5 +1,5 @@
 #include "tests/catch.hpp"
-#include "tests/eddy/checkers/stats.hpp"
+#include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/history/test_script.hpp"
 
 using namespace eddy;

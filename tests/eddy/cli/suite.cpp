@@ -17,13 +17,12 @@
 #include <vector>
 
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/table.hpp"
 #include "tests/eddy/run/results.hpp"
 #include "tests/eddy/run/store.hpp"
+#include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/progress.hpp"
-#include "tests/eddy/search/workers.hpp"
 #include "tests/platform.hpp"
 #include "tests/text.hpp"
 
@@ -208,8 +207,8 @@ void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, cons
                std::vector<Json>& rows) {
   std::vector<std::vector<std::size_t>> rounds(1);
   for (std::size_t i = 0; i < parts.size(); ++i) {
-    const bool is_timed = std::any_of(parts[i].limits.begin(), parts[i].limits.end(),
-                                      [](const auto& limit) { return limit.first != "msgs/op"; });
+    const bool is_timed = std::ranges::any_of(
+        parts[i].limits, [](const auto& limit) { return limit.first != "msgs/op"; });
     if (!options.maelstrom.empty() || (is_timed && !options.simulate))
       rounds.push_back({i});
     else

@@ -72,7 +72,7 @@ Json row_of(const Json& results, const Limits& limits) {
   }
   for (const char* name : {"msgs/op", "lag-s"}) {
     const auto has_name = [&](const auto& limit) { return limit.first == name; };
-    if (results.contains(path_of(name)) && std::none_of(limits.begin(), limits.end(), has_name))
+    if (results.contains(path_of(name)) && std::ranges::none_of(limits, has_name))
       add(name, nullptr);
   }
   return {{"verdict", verdict}, {"why", why}, {"figures", figures}};

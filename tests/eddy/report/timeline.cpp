@@ -1,10 +1,10 @@
-#include "tests/eddy/report/timeline.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 #include <tuple>
+
+#include "tests/eddy/report/diagnosis.hpp"
 
 namespace eddy {
 namespace {
@@ -18,19 +18,6 @@ std::string describe(const Op& op) {
     text = fmt::format("{}: {} {}", client_of(op), to_string(op.type), op.f);
   if (!op.value.is_null()) text += ' ' + quote(op.value);
   return op.error.is_null() ? text : text + ", " + quote(op.error);
-}
-
-/// "#9 n0 -> n1 {"type":"news"}"
-std::string describe(std::size_t id, const std::string& line) {
-  const auto text_after = [&](const std::string& name, const char* end) {
-    const std::size_t begin = line.find(name) + name.size();
-    return line.substr(begin, line.find(end, begin) - begin);
-  };
-  const std::string name = "\"body\":";
-  std::string body = line.substr(line.find(name) + name.size());
-  body.pop_back();
-  return fmt::format("    #{} {} -> {} {}", id, text_after("\"src\":\"", "\""),
-                     text_after("\"dest\":\"", "\""), cut_short(body));
 }
 
 }  // namespace
@@ -47,24 +34,20 @@ Timeline timeline(const Trial& trial, const MessageLog& messages) {
   for (std::size_t id = 0; id < messages.messages().size(); ++id) {
     const LoggedMessage& message = messages.messages()[id];
     if (message.traffic != Traffic::Kind::server) continue;
-    events.push_back({message.sent - trial.began, describe(id, message.line), id});
+    const std::string text =
+        fmt::format("    #{} {} -> {} {}", id, message.src, message.dest, cut_short(message.body));
+    events.push_back({message.sent - trial.began, text, id});
     for (const Time time : message.received) events.push_back({time - trial.began, "arrived", id});
     for (const Time time : message.lost) events.push_back({time - trial.began, "LOST", id});
   }
-  std::set<std::int64_t> named;
-  for (const Explanation& explanation : trial.results.explanations) {
-    named.insert(explanation.operations.begin(), explanation.operations.end());
+  for (const Explanation& explanation : trial.results.explanations)
     if (explanation.message)
       for (Event& event : events) event.is_named |= event.message == *explanation.message;
-  }
   const History& history = trial.history;
-  const std::vector<std::size_t> pairs = pair_ops(history);
-  for (std::size_t i = 0; i < history.size(); ++i)
-    events.push_back({Time(history[i].time_ns), describe(history[i]), none,
-                      named.contains(history[i].index) ||
-                          (pairs[i] != unpaired && named.contains(history[pairs[i]].index))});
-  std::stable_sort(events.begin(), events.end(),
-                   [](const Event& a, const Event& b) { return a.time < b.time; });
+  const std::set<std::int64_t> named = trial.mentioned_ops();
+  for (const Op& op : history)
+    events.push_back({Time(op.time_ns), describe(op), none, named.contains(op.index)});
+  std::ranges::stable_sort(events, [](const Event& a, const Event& b) { return a.time < b.time; });
 
   Timeline timeline;
   std::vector<std::size_t> others;  // operations that nobody names, and faults

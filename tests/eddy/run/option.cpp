@@ -41,8 +41,7 @@ Number parse_number(const Option& option, const std::string& text) {
 OperationNumbers parse_ranges(const Option& option, const std::string& text) {
   OperationNumbers numbers;
   if (text == "none") return numbers;
-  std::istringstream ranges(text + ',');
-  for (std::string range; std::getline(ranges, range, ',');) {
+  for (const std::string& range : split(text + ',', ',')) {
     const auto dash = range.find('-');
     const auto first = parse_number<std::size_t>(option, range.substr(0, dash));
     const auto last = dash == std::string::npos
@@ -58,7 +57,7 @@ OperationNumbers parse_ranges(const Option& option, const std::string& text) {
 std::string parse_word(const Option& option, const std::string& text) {
   const std::string word = option.convert ? option.convert(text) : text;
   const Words& choices = option.choices;
-  require(choices.empty() || std::find(choices.begin(), choices.end(), word) != choices.end(),
+  require(choices.empty() || contains(choices, word),
           fmt::format("'{}' is not one of {}", word, joined(choices, ", ")));
   return word;
 }
@@ -71,10 +70,9 @@ void parse(const Option& option, const std::string& text, T& value) {
     value = parse_word(option, text);
   } else if constexpr (std::is_same_v<T, Words>) {
     value.clear();
-    std::istringstream words(text);
-    for (std::string word; std::getline(words, word, ',');) {
+    for (const std::string& word : split(text, ',')) {
       value.push_back(parse_word(option, trimmed(word)));
-      require(std::count(value.begin(), value.end(), value.back()) == 1,
+      require(std::ranges::count(value, value.back()) == 1,
               fmt::format("'{}' is given twice", value.back()));
     }
   } else if constexpr (std::is_same_v<T, std::optional<OperationNumbers>>) {

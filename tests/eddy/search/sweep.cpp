@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "tests/eddy/run/results.hpp"
-#include "tests/eddy/search/workers.hpp"
+#include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {
 

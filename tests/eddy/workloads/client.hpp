@@ -9,13 +9,12 @@
 #include <vector>
 
 #include "glomers/message.hpp"
-#include "glomers/time.hpp"
 #include "tests/eddy/history/history.hpp"
+#include "tests/eddy/time/scheduler.hpp"
 
 namespace eddy {
 
 using glomers::RpcResult;
-using glomers::Time;
 
 /// An operation for a client to carry out.
 struct Invocation {
@@ -34,7 +33,7 @@ struct Completion {
   Json unrequested = nullptr;  ///< as in Op
 };
 
-inline constexpr Time default_reply_timeout = std::chrono::seconds(5);
+inline constexpr Time default_reply_timeout = 5s;
 
 /// The connection of a client to its node.
 class ClientPort {

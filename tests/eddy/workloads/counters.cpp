@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/eddy/checkers/counter.hpp"
+#include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
 #include "tests/eddy/workloads/workload.hpp"
@@ -10,8 +10,6 @@
 
 namespace eddy {
 namespace {
-
-using glomers::operator""s;
 
 void counter_client(const Invocation& invocation, ClientPort& port, Done done) {
   Request request = {

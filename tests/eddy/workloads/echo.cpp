@@ -25,13 +25,10 @@ Workload make_echo(const WorkloadOptions&) {
 
 /// Every echo that ended as ok or fail must have returned what was sent.
 CheckResult check_echo(const History& history, const CheckOptions&) {
-  const std::vector<std::size_t> pairs = pair_ops(history);
   CheckResult result;
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    const Op& reply = history[i];
+  for (const auto& [request, reply] : completed_ops(history)) {
     const bool is_ok = reply.type == OpType::ok;
-    if ((!is_ok && reply.type != OpType::fail) || pairs[i] == unpaired) continue;
-    const Op& request = history[pairs[i]];
+    if (reply.type == OpType::info) continue;
     const Json echoed = reply.value.is_object() ? reply.value.value("echo", Json()) : Json();
     if (same_value(request.value, echoed)) continue;
     const std::string got = is_ok                   ? quote(echoed)

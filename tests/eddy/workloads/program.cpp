@@ -56,26 +56,18 @@ std::string end_of(std::FILE* log) {
 /// Runs a command, whose first word is a file, with this text as its standard input. Returns the
 /// lines that it prints, and kills it after `max_lines` or a few more. Throws std::invalid_argument
 /// with a text for the user if it fails or takes longer than the time limit, and Interrupted.
-std::vector<std::string> run_program(std::vector<std::string> command, const std::string& input,
+std::vector<std::string> run_program(const Words& command, const std::string& input,
                                      std::size_t max_lines, std::optional<Time> time_limit = {}) {
   constexpr std::size_t max_line_bytes = 1 << 20;
   // Files and not pipes: the program may write before it has read everything, or read nothing.
   const File in = temporary_file(input);
   const File log = temporary_file("");
   const Pipe out = make_pipe();
-  std::vector<char*> words;
-  for (std::string& word : command) words.push_back(word.data());
-  words.push_back(nullptr);
   const pid_t pid = fork();
   if (pid < 0) throw_errno("fork");
   if (pid == 0) {
-    end_with_parent();
-    setpgid(0, 0);
-    signal(SIGPIPE, SIG_DFL);
-    dup2(fileno(in.get()), STDIN_FILENO);
-    dup2(out.write_end, STDOUT_FILENO);
-    dup2(fileno(log.get()), STDERR_FILENO);
-    execv(words[0], words.data());
+    set_up_child(fileno(in.get()), out.write_end, fileno(log.get()));
+    exec_command(command);
     const char* const hint =
         errno == ENOEXEC ? ": a script needs a first line such as #!/usr/bin/env python3" : "";
     dprintf(STDERR_FILENO, "cannot run it: %s%s\n", std::strerror(errno), hint);
@@ -85,47 +77,40 @@ std::vector<std::string> run_program(std::vector<std::string> command, const std
   close(out.write_end);
 
   std::string text;
-  std::string fault;
-  std::size_t lines = 0;
+  std::string failure;
+  Words lines;
   bool has_ended = false;
   const auto started = std::chrono::steady_clock::now();
   const auto is_late = [&] {
     return time_limit && std::chrono::steady_clock::now() - started > *time_limit;
   };
-  while (!has_ended && lines < max_lines && fault.empty() && !is_interrupted()) {
-    if (is_late()) fault = fmt::format("has not printed enough within {} s", *time_limit / 1s);
+  while (!has_ended && lines.size() < max_lines && failure.empty() && !is_interrupted()) {
+    if (is_late()) failure = fmt::format("has not printed enough within {} s", *time_limit / 1s);
     pollfd output = {out.read_end, POLLIN, 0};
     if (poll(&output, 1, 100) <= 0) continue;
-    char buffer[1 << 16];
-    const ssize_t count = read(out.read_end, buffer, sizeof buffer);
-    has_ended = count <= 0;
-    if (has_ended) break;
-    text.append(buffer, static_cast<std::size_t>(count));
-    lines += static_cast<std::size_t>(std::count(buffer, buffer + count, '\n'));
-    if (text.size() > (lines + 1) * max_line_bytes) fault = "prints without newlines";
+    has_ended = !read_available(out.read_end, text);
+    for (std::string& line : take_lines(text)) lines.push_back(std::move(line));
+    if (text.size() > max_line_bytes) failure = "prints without newlines";
   }
   if (!has_ended) kill(-pid, SIGKILL);
   int status = 0;
   while (waitpid(pid, &status, WNOHANG) == 0) {  // it may close its output and live on
-    if (is_late() && fault.empty()) fault = "has not ended";
-    if (!fault.empty() || is_interrupted()) kill(-pid, SIGKILL);
+    if (is_late() && failure.empty()) failure = "has not ended";
+    if (!failure.empty() || is_interrupted()) kill(-pid, SIGKILL);
     std::this_thread::sleep_for(1ms);
   }
   close(out.read_end);
   if (is_interrupted()) throw Interrupted();
-  if (has_ended && fault.empty() && WIFSIGNALED(status))
-    fault = std::string("was ended by a signal: ") + strsignal(WTERMSIG(status));
-  else if (has_ended && fault.empty() && status != 0)
-    fault = fmt::format("exited with status {} instead of 0", WEXITSTATUS(status));
-  if (!fault.empty())
+  if (has_ended && failure.empty() && WIFSIGNALED(status))
+    failure = std::string("was ended by a signal: ") + strsignal(WTERMSIG(status));
+  else if (has_ended && failure.empty() && status != 0)
+    failure = fmt::format("exited with status {} instead of 0", WEXITSTATUS(status));
+  if (!failure.empty())
     throw std::invalid_argument(
-        fmt::format("`{}` {}{}", joined(command, " "), fault, end_of(log.get())));
+        fmt::format("`{}` {}{}", joined(command, " "), failure, end_of(log.get())));
 
-  std::vector<std::string> result;
-  std::istringstream all(text);
-  for (std::string line; std::getline(all, line);)
-    if (has_ended || !all.eof()) result.push_back(line);  // the last one may be incomplete
-  return result;
+  if (has_ended && !text.empty()) lines.push_back(text);
+  return lines;
 }
 
 /// What a program has printed for one test.
@@ -220,11 +205,9 @@ Sentence sentence_of(const std::string& text, const History& history) {
     std::int64_t index = -1;
     const char* const rest =
         std::from_chars(text.data() + end + 1, text.data() + text.size(), index).ptr;
-    const auto op = std::lower_bound(history.begin(), history.end(), index,
-                                     [](const Op& each, std::int64_t i) { return each.index < i; });
-    const bool is_known = op != history.end() && op->index == index;
-    sentence += is_known ? client_of(*op) : Sentence("#");
-    at = is_known ? static_cast<std::size_t>(rest - text.data()) : end + 1;
+    const Op* const op = find_op(history, index);
+    sentence += op ? client_of(*op) : Sentence("#");
+    at = op ? static_cast<std::size_t>(rest - text.data()) : end + 1;
   }
   return text.ends_with('.') ? sentence : sentence + ".";
 }

@@ -7,8 +7,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/checkers/findings.hpp"
-#include "tests/eddy/checkers/set_full.hpp"
 #include "tests/eddy/checkers/values.hpp"
 #include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
@@ -17,7 +17,6 @@
 namespace eddy {
 namespace {
 
-using glomers::operator""s;
 using Indices = std::vector<std::size_t>;
 
 /// The neighbours of node i in a tree of n nodes that is filled level by level.
@@ -149,8 +148,7 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
     }
     return check_set_full(history, "add");
   } catch (const OpError& error) {
-    const auto op = std::find_if(history.begin(), history.end(),
-                                 [&](const Op& each) { return each.index == error.index; });
+    const Op* const op = find_op(history, error.index);
     return unknown_result("invalid-op",
                           Sentence("{} ended its {} with {}, on which Maelstrom's checker fails.",
                                    client_of(*op), op->f, quote(op->value)));

@@ -52,7 +52,7 @@ bool StaleReads::is_stale(const Op& read, std::int64_t known_since_ns,
   const Span& span = span_at(read.time_ns);
   if (std::max(known_since_ns, span.begin_ns) > read.time_ns - span.limit.count()) return false;
   if (!node.empty()) return span.reached.at(node).contains(read.node);
-  return std::all_of(span.reached.begin(), span.reached.end(), [&](const auto& reached) {
+  return std::ranges::all_of(span.reached, [&](const auto& reached) {
     return reached.second.size() == span.reached.size();
   });
 }

@@ -54,9 +54,8 @@ class StaleReads {
 /// Calls f(invocation, completion) for each ok operation, in the order of completion.
 template <class F>
 void for_each_ok(const History& history, F f) {
-  const std::vector<std::size_t> pairs = pair_ops(history);
-  for (std::size_t i = 0; i < history.size(); ++i)
-    if (history[i].type == OpType::ok && pairs[i] != unpaired) f(history[pairs[i]], history[i]);
+  for (const auto& [invocation, completion] : completed_ops(history))
+    if (completion.type == OpType::ok) f(invocation, completion);
 }
 
 }  // namespace eddy

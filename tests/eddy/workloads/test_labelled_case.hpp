@@ -23,8 +23,12 @@ inline LabelledCase read_case(const Json& json, const std::string& workload,
                               const CheckOptions& options) {
   if (!json.is_object()) throw HistoryError("no JSON object");
   if (!json.contains("history")) throw HistoryError("no field `history`");
-  LabelledCase labelled = {json.value("name", ""), json.value("workload", workload), options,
-                           history_from_json(json["history"]), json.value("expected", Json())};
+  LabelledCase labelled = {json.value("name", ""),
+                           json.value("workload", workload),
+                           options,
+                           {},
+                           json.value("expected", Json())};
+  for (const Json& op : json["history"]) labelled.history.push_back(op_from_json(op));
   const Json models = json.value("options", Json::object()).value("consistency-models", Json());
   if (models.is_array())
     labelled.options.consistency_models = models.get<std::vector<std::string>>();

@@ -7,7 +7,6 @@
 #include "tests/text.hpp"
 
 using namespace eddy;
-using glomers::operator""ms;
 
 namespace {
 

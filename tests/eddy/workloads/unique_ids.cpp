@@ -45,8 +45,8 @@ Json range_of(const Ops& generated) {
 /// ones it prefers the greatest.
 Json most_frequent(const Duplicates& duplicates) {
   std::vector<std::pair<Json, Ops>> ids(duplicates.rbegin(), duplicates.rend());
-  std::stable_sort(ids.begin(), ids.end(),
-                   [](const auto& a, const auto& b) { return a.second.size() > b.second.size(); });
+  std::ranges::stable_sort(
+      ids, [](const auto& a, const auto& b) { return a.second.size() > b.second.size(); });
   if (ids.size() > 48) ids.resize(48);
   Json list = Json::array();
   for (const auto& [id, ops] : Duplicates(ids.begin(), ids.end()))

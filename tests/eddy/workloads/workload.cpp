@@ -23,9 +23,8 @@ const std::vector<WorkloadKind>& built_in() {
 }
 
 std::ptrdiff_t count_ops_of(const WorkloadKind& kind, const History& history) {
-  return std::count_if(history.begin(), history.end(), [&](const Op& op) {
-    return op.process != nemesis_process && kind.recognizes(op);
-  });
+  return std::ranges::count_if(
+      history, [&](const Op& op) { return op.process != nemesis_process && kind.recognizes(op); });
 }
 
 /// Whether a step of the reply to a transaction repeats the step that was requested. Only reads,
@@ -40,6 +39,7 @@ bool repeats(const Json& reply, const Json& request) {
 
 /// How the reply differs from its request, to follow the client's name. Empty if it does not.
 std::string mismatch(const Op& request, const Op& reply) {
+  if (reply.type != OpType::ok) return "";
   if (!reply.unrequested.empty())
     return fmt::format(" received the keys {}, which it had not requested.",
                        quote(reply.unrequested));
@@ -48,16 +48,6 @@ std::string mismatch(const Op& request, const Op& reply) {
   const Json& got = reply.value;
   if (std::equal(got.begin(), got.end(), requested.begin(), requested.end(), repeats)) return "";
   return fmt::format(" requested {} and received {}.", quote(requested), quote(got));
-}
-
-/// Adds replies that do not match their requests.
-void find_mismatched_replies(const History& history, const std::vector<std::size_t>& pairs,
-                             CheckResult& result) {
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    if (history[i].type != OpType::ok || pairs[i] == unpaired) continue;
-    const std::string text = mismatch(history[pairs[i]], history[i]);
-    if (!text.empty()) result.add_strict_only(mismatched_reply, client_of(history[i]) + text);
-  }
 }
 
 }  // namespace
@@ -78,8 +68,7 @@ std::vector<std::string> workload_names() {
 }
 
 bool is_built_in(const std::string& workload) {
-  const std::vector<std::string>& names = workload_names();
-  return std::find(names.begin(), names.end(), workload) != names.end();
+  return contains(workload_names(), workload);
 }
 
 const WorkloadKind& workload_kind(const std::string& name) {
@@ -118,10 +107,12 @@ std::optional<std::string> other_workload(const History& history, const std::str
 CheckResult check(const std::string& workload, const History& history,
                   const CheckOptions& options) {
   const WorkloadKind& kind = workload_kind(workload);
-  const std::vector<std::size_t> pairs = pair_ops(history);  // throws if the history is invalid
+  const std::vector<OpPair> completed = completed_ops(history);  // throws for an invalid history
   try {
     CheckResult result = kind.check(history, options);
-    find_mismatched_replies(history, pairs, result);
+    for (const auto& [request, reply] : completed)
+      if (const std::string text = mismatch(request, reply); !text.empty())
+        result.add_strict_only(mismatched_reply, client_of(reply) + text);
     return result;
   } catch (const HistoryError&) {
     throw;

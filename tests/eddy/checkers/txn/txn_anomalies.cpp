@@ -149,8 +149,7 @@ Reason reason_of(const TxnHistory& history, const VersionOrder& order, const Ste
   const auto is_reason = [&](int first, int second) {
     if (is_wr) return first == second;
     const std::vector<int>& next = order.next[at(first)];
-    return history.key_number(first) == history.key_number(second) &&
-           std::find(next.begin(), next.end(), second) != next.end();
+    return history.key_number(first) == history.key_number(second) && contains(next, second);
   };
   for (const int first : is_rw ? from.reads : from.writes) {
     for (const int second : is_wr ? to.reads : to.writes) {
@@ -175,10 +174,10 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
                TxnVerdict& verdict) {
   constexpr std::size_t max_steps_in_words = 3;
   std::vector<Step> steps = cycle.steps;
-  std::rotate(steps.begin(),
-              std::min_element(steps.begin(), steps.end(),
-                               [](const Step& a, const Step& b) { return a.from < b.from; }),
-              steps.end());
+  std::rotate(
+      steps.begin(),
+      std::ranges::min_element(steps, [](const Step& a, const Step& b) { return a.from < b.from; }),
+      steps.end());
   const auto name = [&](std::size_t i) { return fmt::format("T{}", i % steps.size() + 1); };
   const auto full_name = [&](std::size_t i) {
     return Sentence("{} ({})", name(i), client_of(*history.txns[at(steps[i].from)].begin));
@@ -214,11 +213,10 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order, Txn
   const TxnGraph graph = build_txn_graph(history, order);
   const std::vector<Level> levels = verdict.cycle_levels();
   for (const Cycle& cycle : find_cycles(graph, levels)) add_cycle(history, order, cycle, verdict);
-  const bool has_edges =
-      graph.has_data_edges || std::any_of(levels.begin(), levels.end(), [&](Level level) {
-        return (level.order == Order::process && graph.has_process_edges) ||
-               (level.order == Order::realtime && graph.has_realtime_edges);
-      });
+  const bool has_edges = graph.has_data_edges || std::ranges::any_of(levels, [&](Level level) {
+                           return (level.order == Order::process && graph.has_process_edges) ||
+                                  (level.order == Order::realtime && graph.has_realtime_edges);
+                         });
   CheckResult& result = verdict.result;
   if (!has_edges) {
     // Maelstrom's verdict is then invalid for registers, and unknown for lists unless there is an

@@ -9,6 +9,86 @@
 namespace eddy {
 namespace {
 
+/// Tarjan's algorithm. It has its own stack, as recursion would be as deep as a history is long.
+class Tarjan {
+ public:
+  Tarjan(const Digraph& graph, Level level)
+      : graph_(graph),
+        level_(level),
+        order_(state_count(), none),
+        low_(state_count(), 0),
+        component_(state_count(), none) {}
+
+  std::vector<int> run() {
+    for (int root = 0; root < static_cast<int>(state_count()); ++root)
+      if (order_[at(root)] == none) visit(root);
+    return std::move(component_);
+  }
+
+ private:
+  struct Frame {
+    int state;
+    std::size_t next_edge;
+  };
+
+  static constexpr int none = -1;
+  std::size_t state_count() const { return 2 * at(graph_.node_count()); }
+
+  void visit(int root) {
+    enter(root);
+    while (!frames_.empty()) {
+      Frame& frame = frames_.back();
+      const PathState state = PathState::of(frame.state);
+      const std::vector<Digraph::Edge>& edges = graph_.edges(state.node);
+      if (frame.next_edge == edges.size()) {
+        leave();
+        continue;
+      }
+      const Digraph::Edge& edge = edges[frame.next_edge++];
+      if (!allows(level_, state, edge.type)) continue;
+      const int to = step(level_, edge).id();
+      int& low = low_[at(state.id())];
+      if (order_[at(to)] == none) {
+        enter(to);
+      } else if (component_[at(to)] == none) {
+        low = std::min(low, order_[at(to)]);
+      }
+    }
+  }
+
+  void enter(int state) {
+    order_[at(state)] = low_[at(state)] = next_order_++;
+    path_.push_back(state);
+    frames_.push_back({state, 0});
+  }
+
+  void leave() {
+    const int state = frames_.back().state;
+    frames_.pop_back();
+    if (!frames_.empty()) {
+      int& low = low_[at(frames_.back().state)];
+      low = std::min(low, low_[at(state)]);
+    }
+    if (low_[at(state)] != order_[at(state)]) return;
+    for (int member = none; member != state;) {
+      member = path_.back();
+      path_.pop_back();
+      component_[at(member)] = next_component_;
+    }
+    ++next_component_;
+  }
+
+  const Digraph& graph_;
+  const Level level_;
+  std::vector<int> order_;  ///< in which states were entered
+  std::vector<int> low_;
+  std::vector<int> component_;
+  std::vector<int> path_;
+  std::vector<Frame> frames_;
+  int next_order_ = 0;
+  int next_component_ = 0;
+};
+
 class GraphBuilder {
  public:
   GraphBuilder(const TxnHistory& history, const VersionOrder& order)
@@ -21,7 +101,7 @@ class GraphBuilder {
       std::vector<int> next_writers;
       for (const int next : order_.next[version])
         for (const int writer : order_.writers[at(next)]) next_writers.push_back(writer);
-      std::sort(next_writers.begin(), next_writers.end());
+      std::ranges::sort(next_writers);
       for (const int writer : order_.writers[version]) {
         for (const int reader : order_.readers[version]) add_data(writer, reader, EdgeType::wr);
         if (history_.is_initial(static_cast<int>(version))) continue;  // even if it wrote null
@@ -98,7 +178,7 @@ class GraphBuilder {
       if (each.end != nullptr) events.emplace_back(each.begin, txn);
       if (each.ok()) events.emplace_back(each.end, txn);
     }
-    std::sort(events.begin(), events.end());  // the ops are in one vector, in order
+    std::ranges::sort(events);  // the ops are in one vector, in order
     int last_end = -1;
     for (const auto& [op, txn] : events) {
       if (op->type != OpType::invoke) {
@@ -169,7 +249,7 @@ std::vector<Step> shortest_cycle(const TxnGraph& graph, Level level,
     steps.push_back({from, to, arrival.type});
     to = from;
   } while (state != start);
-  std::reverse(steps.begin(), steps.end());
+  std::ranges::reverse(steps);
   return first_loop(steps);
 }
 
@@ -203,6 +283,33 @@ std::map<int, std::vector<int>> new_groups(const TxnGraph& graph, const std::vec
 }
 
 }  // namespace
+
+bool allows(Level level, PathState state, EdgeType type) {
+  switch (type) {
+    case EdgeType::ww:
+    case EdgeType::through:
+      return true;
+    case EdgeType::wr:
+      return level.phenomenon >= Phenomenon::g1c;
+    case EdgeType::rw:
+      return level.phenomenon == Phenomenon::g2 ||
+             (level.phenomenon == Phenomenon::nonadjacent && !state.after_rw);
+    case EdgeType::process:
+      return level.order == Order::process;
+    case EdgeType::realtime:
+      return level.order == Order::realtime;
+  }
+  return false;
+}
+
+PathState step(Level level, const Digraph::Edge& edge) {
+  const bool is_rw = edge.type == EdgeType::rw || edge.type == EdgeType::through;
+  return {edge.to, is_rw && level.phenomenon == Phenomenon::nonadjacent};
+}
+
+std::vector<int> strong_components(const Digraph& graph, Level level) {
+  return Tarjan(graph, level).run();
+}
 
 VersionOrder index_accesses(const TxnHistory& history) {
   VersionOrder order;
@@ -242,8 +349,7 @@ std::vector<Cycle> find_cycles(const TxnGraph& graph, const std::vector<Level>& 
 
 std::string cycle_name(const std::vector<Step>& steps) {
   const auto count = [&](EdgeType type) {
-    return std::count_if(steps.begin(), steps.end(),
-                         [&](const Step& step) { return step.type == type; });
+    return std::ranges::count_if(steps, [&](const Step& step) { return step.type == type; });
   };
   const auto is_rw = [&](std::size_t i) { return steps[i % steps.size()].type == EdgeType::rw; };
   bool has_adjacent_rw = false;

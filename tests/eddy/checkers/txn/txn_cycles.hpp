@@ -1,12 +1,90 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
-#include "tests/eddy/checkers/txn/txn_digraph.hpp"
 #include "tests/eddy/checkers/txn/txn_history.hpp"
 
 namespace eddy {
+
+/// Why one transaction precedes another: the type of an edge between them.
+enum class EdgeType : std::uint8_t {
+  wr,       ///< read what the other wrote
+  ww,       ///< overwrote what the other wrote
+  rw,       ///< overwrote what the other read
+  through,  ///< leads from a helper node to the end of an rw edge
+  process,  ///< came later in the same process
+  realtime  ///< began after the other had ended
+};
+
+/// Phenomena (Adya 1999) by the data dependencies that such a cycle may have, from the most to the
+/// least severe.
+enum class Phenomenon : std::uint8_t {
+  g0,           ///< ww
+  g1c,          ///< ww and wr
+  nonadjacent,  ///< ww, wr and rw, but never two rw in a row (snapshot isolation)
+  g2            ///< ww, wr and rw
+};
+
+/// Which order of operations counts besides the data dependencies.
+enum class Order : std::uint8_t { none, process, realtime };
+
+/// A kind of cycle. A consistency model forbids all cycles within its level.
+struct Level {
+  Phenomenon phenomenon = Phenomenon::g0;
+  Order order = Order::none;
+
+  /// Whether every cycle of this level is also one of the other.
+  bool within(Level other) const {
+    return phenomenon <= other.phenomenon &&
+           (order == Order::none || order == other.order || other.order == Order::realtime);
+  }
+};
+
+/// A directed graph with the nodes 0 ... node_count()-1.
+class Digraph {
+ public:
+  struct Edge {
+    int to;
+    EdgeType type;
+  };
+
+  explicit Digraph(int node_count = 0) : edges_(at(node_count)) {}
+
+  int add_node() {
+    edges_.emplace_back();
+    return node_count() - 1;
+  }
+  void add_edge(int from, int to, EdgeType type) { edges_[at(from)].push_back({to, type}); }
+
+  int node_count() const { return static_cast<int>(edges_.size()); }
+  /// The edges that leave a node, in the order in which they were added.
+  const std::vector<Edge>& edges(int node) const { return edges_[at(node)]; }
+
+ private:
+  std::vector<std::vector<Edge>> edges_;
+};
+
+/// A node, and whether it was reached by an rw edge. So a path without two rw edges in a row is an
+/// ordinary path over states. Only Phenomenon::nonadjacent needs `after_rw`.
+struct PathState {
+  int node = 0;
+  bool after_rw = false;
+
+  int id() const { return 2 * node + (after_rw ? 1 : 0); }
+  static PathState of(int id) { return {id / 2, id % 2 == 1}; }
+};
+
+/// Whether a path of the level may leave the state by an edge of this type.
+bool allows(Level level, PathState state, EdgeType type);
+
+/// The state that a path of the level reaches by the edge.
+PathState step(Level level, const Digraph::Edge& edge);
+
+/// The strongly connected component of each state, by PathState::id(), if only paths of the level
+/// count. Linear in nodes and edges (Tarjan 1972).
+std::vector<int> strong_components(const Digraph& graph, Level level);
 
 /// The transactions that accessed each version, and the versions that follow it. Indexed by
 /// version.

@@ -41,7 +41,6 @@ struct Txn {
   bool ok() const { return end != nullptr && end->type == OpType::ok; }
   bool failed() const { return end != nullptr && end->type == OpType::fail; }
   const std::vector<MicroOp>& micro_ops() const { return end == nullptr ? invoked : completed; }
-  const Op& op() const { return end == nullptr ? *begin : *end; }
 };
 
 /// The transactions of a history. It points into the history.

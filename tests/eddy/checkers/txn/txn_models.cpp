@@ -46,12 +46,9 @@ bool ConsistencyModel::forbids(const std::string& anomaly) const {
   return level.phenomenon >= Phenomenon::g1c;  // the others are dirty reads
 }
 
-const std::vector<std::string>& consistency_model_names() {
-  static const std::vector<std::string> names = [] {
-    std::vector<std::string> result;
-    for (const ConsistencyModel& model : consistency_models()) result.push_back(model.name);
-    return result;
-  }();
+Words consistency_model_names() {
+  Words names;
+  for (const ConsistencyModel& model : consistency_models()) names.push_back(model.name);
   return names;
 }
 
@@ -101,7 +98,7 @@ TxnVerdict::TxnVerdict(const CheckOptions& options) {
   for (const std::string& name : options.consistency_models) {
     const auto& all = consistency_models();
     const auto model =
-        std::find_if(all.begin(), all.end(), [&](const auto& each) { return each.name == name; });
+        std::ranges::find_if(all, [&](const auto& each) { return each.name == name; });
     if (model == all.end())
       throw std::invalid_argument(fmt::format("unknown consistency model '{}'; known: {}", name,
                                               joined(consistency_model_names(), ", ")));
@@ -110,8 +107,7 @@ TxnVerdict::TxnVerdict(const CheckOptions& options) {
 }
 
 bool TxnVerdict::forbids(const std::string& anomaly) const {
-  return std::any_of(models_.begin(), models_.end(),
-                     [&](const auto& model) { return model.forbids(anomaly); });
+  return std::ranges::any_of(models_, [&](const auto& model) { return model.forbids(anomaly); });
 }
 
 std::vector<Level> TxnVerdict::cycle_levels() const {
@@ -119,7 +115,7 @@ std::vector<Level> TxnVerdict::cycle_levels() const {
   for (const Order order : {Order::none, Order::process, Order::realtime})
     for (const Phenomenon phenomenon :
          {Phenomenon::g0, Phenomenon::g1c, Phenomenon::nonadjacent, Phenomenon::g2})
-      if (std::any_of(models_.begin(), models_.end(), [&](const auto& model) {
+      if (std::ranges::any_of(models_, [&](const auto& model) {
             return phenomenon <= model.level.phenomenon &&
                    (order == Order::none || order == model.level.order);
           }))

@@ -23,7 +23,7 @@ struct ConsistencyModel {
 const std::vector<ConsistencyModel>& consistency_models();
 
 /// The valid names for CheckOptions::consistency_models.
-const std::vector<std::string>& consistency_model_names();
+Words consistency_model_names();
 
 /// The name by which eddy knows a model, given any of its names in Elle ("PL-2" is
 /// "read-committed"). Returns other names unchanged.

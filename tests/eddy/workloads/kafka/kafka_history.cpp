@@ -110,8 +110,7 @@ void build_logs(KafkaHistory& history) {
   const auto was_polled = [](const KafkaRecord& sent) { return sent.message->polled; };
   for (const KafkaOp& op : history.ops) {
     place(op.polls, op);
-    if (op.ok() || (!op.failed() && std::any_of(op.sends.begin(), op.sends.end(), was_polled)))
-      place(op.sends, op);
+    if (op.ok() || (!op.failed() && std::ranges::any_of(op.sends, was_polled))) place(op.sends, op);
   }
   for (KafkaLog& log : history.logs) {
     for (const KafkaMessage& message : log.messages)

@@ -10,8 +10,6 @@
 
 using namespace eddy;
 using glomers::ErrorCode;
-using glomers::operator""ms;
-using glomers::operator""s;
 
 namespace {
 

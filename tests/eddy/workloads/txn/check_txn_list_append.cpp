@@ -249,8 +249,8 @@ class ListChecker {
       if (read.is_write) continue;
       const std::set<int> seen(read.elements.begin(), read.elements.end());
       const std::set<int>& expected = known[history_.key_number(read.version)];
-      const auto missing = std::find_if(expected.begin(), expected.end(),
-                                        [&](int element) { return seen.count(element) == 0; });
+      const auto missing =
+          std::ranges::find_if(expected, [&](int element) { return seen.count(element) == 0; });
       if (missing == expected.end()) continue;
       verdict_.result.add_strict_only(
           "forgotten-element",

@@ -129,8 +129,8 @@ class StrictFinder {
   void find_duplicate_writes() {
     for (int version = 0; version < static_cast<int>(writers_.size()); ++version) {
       const auto& writers = writers_[at(version)];
-      const auto count = std::count_if(writers.begin(), writers.end(),
-                                       [](const Txn* txn) { return !txn->failed(); });
+      const auto count =
+          std::ranges::count_if(writers, [](const Txn* txn) { return !txn->failed(); });
       if (count < 2) continue;
       result_.add_strict_only(
           "duplicate-write",

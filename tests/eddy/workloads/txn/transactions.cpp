@@ -47,7 +47,7 @@ Workload make_txns(const WorkloadOptions& options, const char* write, const Shap
 bool is_txn(const Op& op, const char* write) {
   if (op.f != "txn" || !op.value.is_array() || op.value.empty()) return false;
   const auto& micro_ops = op.value.get_ref<const Json::array_t&>();
-  return std::all_of(micro_ops.begin(), micro_ops.end(), [&](const Json& micro_op) {
+  return std::ranges::all_of(micro_ops, [&](const Json& micro_op) {
     return micro_op.is_array() && !micro_op.empty() && (micro_op[0] == "r" || micro_op[0] == write);
   });
 }

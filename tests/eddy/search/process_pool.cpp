@@ -1,4 +1,4 @@
-#include "tests/eddy/search/workers.hpp"
+#include "tests/eddy/search/process_pool.hpp"
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -103,20 +103,14 @@ class Pool {
   /// Returns whether to go on.
   bool read_results(std::size_t i) {
     WorkerProcess& worker = workers_[i];
-    char buffer[1 << 16];
-    const ssize_t n = read(worker.results_fd, buffer, sizeof buffer);
-    if (n <= 0) return end_worker(i);
-    worker.unread.append(buffer, static_cast<std::size_t>(n));
-    std::size_t begin = 0;
-    for (std::size_t end; (end = worker.unread.find('\n', begin)) != std::string::npos;
-         begin = end + 1) {
-      const Json line = parse_exactly(std::string_view(worker.unread).substr(begin, end - begin));
+    if (!read_available(worker.results_fd, worker.unread)) return end_worker(i);
+    for (const std::string& text : take_lines(worker.unread)) {
+      const Json line = parse_exactly(text);
       const std::uint64_t number = worker.next;
       worker.next += step_;
       ++results_;
       if (!on_result_(number, {line[0], line[1]})) return false;
     }
-    worker.unread.erase(0, begin);
     return true;
   }
 
@@ -125,8 +119,7 @@ class Pool {
     const WorkerProcess worker = std::move(workers_[i]);
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
     close(worker.results_fd);
-    int status = 0;
-    waitpid(worker.pid, &status, 0);
+    const int status = wait_for(worker.pid);
     if (WIFEXITED(status) && WEXITSTATUS(status) == interrupted_status) interrupted_ = true;
     if (interrupted_ || worker.next >= count_) return true;
     start(worker.next + step_);

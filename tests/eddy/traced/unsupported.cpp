@@ -1,9 +1,5 @@
 // Systems without virtual time for processes.
 
-#include "tests/eddy/traced/processor.hpp"
-
-#ifndef EDDY_TRACES_PROGRAMS
-
 #include <stdexcept>
 
 #include "tests/eddy/traced/traced_loop.hpp"
@@ -39,5 +35,3 @@ std::string why_not_repeatable() {
 }
 
 }  // namespace eddy
-
-#endif

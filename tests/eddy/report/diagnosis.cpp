@@ -1,4 +1,4 @@
-#include "tests/eddy/report/message_causes.hpp"
+#include "tests/eddy/report/diagnosis.hpp"
 
 #include <fmt/format.h>
 
@@ -6,11 +6,13 @@
 #include <cmath>
 #include <map>
 #include <optional>
+#include <set>
+#include <utility>
 
 #include "tests/eddy/faults/nemesis.hpp"
 #include "tests/eddy/history/sentence.hpp"
-#include "tests/eddy/report/unanswered.hpp"
 #include "tests/eddy/run/results.hpp"
+#include "tests/eddy/workloads/client.hpp"
 
 namespace eddy {
 namespace {
@@ -48,16 +50,11 @@ Reason why_lacking(const MessageLog& log, const History& history, Time began, co
   std::map<std::string, Time> had;  // when a node last sent or received it
   std::map<std::string, const LoggedMessage*> last_to;
   for (const LoggedMessage& message : log.messages()) {
-    if (message.line.find(text) == std::string::npos) continue;  // much faster than parsing
-    const Json json = parse_exactly(message.line);
-    if (!carries(payload_of(json["body"]), value)) continue;
-    const auto has = [&](const Json& node, Time time) {
-      Time& latest = had[node.get<std::string>()];
-      latest = std::max(latest, time);
-    };
-    has(json["src"], message.sent);
-    for (const Time time : message.received) has(json["dest"], time);
-    if (message.traffic == Traffic::Kind::server) last_to[json["dest"]] = &message;
+    if (message.body.find(text) == std::string::npos) continue;  // much faster than parsing
+    if (!carries(payload_of(parse_exactly(message.body)), value)) continue;
+    had[message.src] = std::max(had[message.src], message.sent);
+    for (const Time time : message.received) had[message.dest] = std::max(had[message.dest], time);
+    if (message.traffic == Traffic::Kind::server) last_to[message.dest] = &message;
   }
 
   const std::vector<FaultSpan> faults = fault_spans(history);
@@ -109,10 +106,9 @@ std::string why_too_low(const MessageLog& log, Time began, const Explanation& re
     if (message.traffic != Traffic::Kind::server || message.lost.empty() ||
         !message.received.empty())
       continue;
-    const Json json = parse_exactly(message.line);
-    if (json["dest"] != node) continue;
+    if (message.dest != node) continue;
     if (!first_lost) first_lost = message.lost[0] - began;
-    const Json payload = payload_of(json["body"]);
+    const Json payload = payload_of(parse_exactly(message.body));
     for (const auto& [name, number] : payload.items())
       if (is_int64(number)) sums[name] += number.get<std::int64_t>();
   }
@@ -141,19 +137,18 @@ std::string note_on_repeats(const TestOptions& options, const MessageLog& log,
     if (message.traffic != Traffic::Kind::server) continue;
     if (count == max_messages) break;
     ++count;
-    Json json = parse_exactly(message.line);
-    Json& body = json["body"];
+    Json body = parse_exactly(message.body);
     if (!body.is_object() || body.contains("in_reply_to")) continue;
     const double round_trip_ms = body.erase("msg_id") > 0 ? 2 * options.latency_ms : 0;
-    const auto [last, is_new] = last_sent.emplace(json, message.sent);
+    const auto [last, is_new] =
+        last_sent.emplace(Json{message.src, message.dest, body}, message.sent);
     const Time gap = message.sent - std::exchange(last->second, message.sent);
     if (!is_new && glomers::to_ms(gap) < std::max(short_ms, round_trip_ms))
       ++repeats[fmt::format("`{}` from {} to {}", cut_short(std::string(type_of(body))),
-                            json["src"].get<std::string>(), json["dest"].get<std::string>())];
+                            message.src, message.dest)];
   }
-  const auto most =
-      std::max_element(repeats.begin(), repeats.end(),
-                       [](const auto& a, const auto& b) { return a.second < b.second; });
+  const auto most = std::ranges::max_element(
+      repeats, [](const auto& a, const auto& b) { return a.second < b.second; });
   if (most == repeats.end() || most->second < 100) return "";
   return fmt::format(
       "{} of the first {} messages between nodes and services repeat {} too soon. Wait for the "
@@ -191,6 +186,158 @@ bool nodes_are_alone(const TestOptions& options, const Results& results) {
          first.kind != mismatched_reply;
 }
 
+// Requests without a reply. -----------------------------------------------------------------------
+
+/// What a node did from a client's request until the client gave up.
+struct Wait {
+  std::string type;              ///< of the request; empty if the node did not receive it
+  std::string own_request;       ///< the first of the node's own that had no reply, in a sentence
+  bool was_disturbed = false;    ///< whether a fault may be the reason
+  std::vector<std::string> log;  ///< what it wrote to standard error
+
+  /// How clearly it shows what is wrong with the node.
+  int rank() const { return type.empty() ? 0 : 1 + 2 * !was_disturbed + !log.empty(); }
+};
+
+/// Describes a node's request that had no reply.
+std::string describe(const LoggedMessage& request, Time began) {
+  const std::string type = cut_short(std::string(type_of(parse_exactly(request.body))));
+  if (!request.lost.empty())
+    return fmt::format(" The `{}` of {} to {} was lost at {}.", type, request.src, request.dest,
+                       in_seconds((request.lost[0] - began).count()));
+  return fmt::format(" Nor did {} reply to `{}` from {}.", request.dest, type,
+                     request.src == request.dest ? "itself" : request.src);
+}
+
+Wait follow(const MessageLog& messages, Time began, const Op& begin, const Op& end) {
+  const std::string& node = begin.node;
+  const Time first = began + Time(begin.time_ns);
+  const Time last = began + Time(end.time_ns);
+  Time received = last;
+  Wait wait;
+  std::map<std::pair<Json, Json>, const LoggedMessage*> open;  // the node's own requests
+  for (const LoggedMessage& message : messages.messages()) {
+    if (message.sent > last) break;
+    if (message.sent < first) continue;
+    const std::string& src = message.src;
+    const std::string& dest = message.dest;
+    if (src != node && dest != node) continue;
+    const Json body = parse_exactly(message.body);
+    if (src == begin.client && dest == node && !message.received.empty()) {
+      wait.type = type_of(body);
+      received = message.received[0];
+    }
+    if (message.traffic != Traffic::Kind::server) continue;
+    wait.was_disturbed |= !message.lost.empty();
+    const Json* const in_reply_to = find_ptr(body, "in_reply_to");
+    const Json* const id = find_ptr(body, "msg_id");
+    if (in_reply_to && !message.received.empty()) open.erase({src, *in_reply_to});
+    // One that was sent late may get its reply after this.
+    if (!in_reply_to && id && src == node && message.sent < first + (last - first) / 2)
+      open.emplace(std::pair(dest, *id), &message);
+  }
+  const auto first_open = std::ranges::min_element(
+      open, [](const auto& a, const auto& b) { return a.second->sent < b.second->sent; });
+  if (first_open != open.end()) wait.own_request = describe(*first_open->second, began);
+  for (const LoggedLine& line : messages.lines())
+    if (line.node == node && received <= line.time && line.time <= last)
+      wait.log.push_back(line.text);
+  return wait;
+}
+
+/// Whether a fault that loses no message may have kept others from replying to the node.
+bool was_disturbed(const std::vector<FaultSpan>& faults, const Op& begin, const Op& end) {
+  return std::ranges::any_of(faults, [&](const FaultSpan& fault) {
+    return !fault.kind->has(FaultKind::only_loses) && fault.overlaps(begin.time_ns, end.time_ns);
+  });
+}
+
+/// Whether something kept the node from replying: it was dead or paused, or it had been silenced.
+bool was_prevented(const Trial& trial, const std::vector<FaultSpan>& faults, const Op& begin,
+                   const Op& end) {
+  const auto stopped_by = [&](const FaultSpan& fault) {
+    return fault.kind->has(FaultKind::stops) && fault.overlaps(begin.time_ns, end.time_ns) &&
+           !fault.effect_on(begin.node).empty();
+  };
+  const auto silenced_by = [&](const Silenced& each) {
+    return each.node == begin.node && each.time - trial.began < Time(end.time_ns);
+  };
+  return std::ranges::any_of(faults, stopped_by) ||
+         std::ranges::any_of(trial.violations.silenced, silenced_by);
+}
+
+/// The requests of one kind to which nodes could have replied.
+struct Requests {
+  std::map<std::string, std::size_t> all;  ///< by node
+  std::size_t unanswered = 0;
+  std::set<std::string> nodes;  ///< that did not reply to all of them
+
+  /// How many of them these nodes received.
+  std::size_t received() const {
+    std::size_t sum = 0;
+    for (const std::string& node : nodes) sum += all.at(node);
+    return sum;
+  }
+};
+
+std::string describe(const Requests& requests, const std::string& f, const Wait& wait) {
+  const std::string nodes = joined(requests.nodes, ", ");
+  const std::size_t received = requests.received();
+  const std::size_t replied = received - requests.unanswered;
+  if (received == 1 || wait.type != f)
+    return fmt::format("{} received `{}` and did not reply in time", nodes, wait.type);
+  return fmt::format("{} received {} `{}` requests and replied to {} in time", nodes, received, f,
+                     replied == 0 ? "none" : std::to_string(replied));
+}
+
+/// If nodes received requests, were neither dead nor paused, and did not reply in time, adds that
+/// to the trial's explanations, or to the notes of a valid test: "n1 received 5 `add` requests and
+/// replied to none in time." The text also names the reply that the node itself was waiting for,
+/// and quotes its standard error.
+void add_unanswered(const MessageLog& messages, Trial& trial) {
+  constexpr int max_followed = 5;
+  const std::vector<FaultSpan> faults = fault_spans(trial.history);
+  std::map<std::string, Requests> by_f;
+  const Op* found = nullptr;  // the request whose wait shows most
+  Wait wait;
+  int followed = 0;
+  for (const auto& [begin, end] : completed_ops(trial.history)) {
+    if (was_prevented(trial, faults, begin, end)) continue;
+    Requests& requests = by_f[end.f];
+    ++requests.all[end.node];
+    if (end.error != "net-timeout") continue;
+    ++requests.unanswered;
+    requests.nodes.insert(end.node);
+    if (++followed > max_followed) continue;
+    Wait each = follow(messages, trial.began, begin, end);
+    each.was_disturbed |= was_disturbed(faults, begin, end);
+    if (each.rank() > wait.rank()) {
+      wait = each;
+      found = &begin;
+    }
+  }
+  if (!found) return;
+
+  const Requests& requests = by_f[found->f];
+  std::string text = describe(requests, found->f, wait) + '.' + wait.own_request;
+  if (!faults.empty() && !wait.was_disturbed) text += " No fault was involved.";
+  if (!wait.log.empty())
+    text += fmt::format(" {} wrote to stderr: {}", found->node, wait.log.front());
+  if (wait.log.size() > 1) text += " ... " + wait.log.back();
+  if (trial.results.passed()) {  // many good programs wait until a partition ends
+    if (!wait.was_disturbed) trial.results.notes.push_back(text);
+    return;
+  }
+
+  // Much else may follow from it, unless a fault explains it or nearly all requests got a reply.
+  std::vector<Explanation>& explanations = trial.results.explanations;
+  const bool comes_first = !wait.was_disturbed && 10 * requests.unanswered >= requests.received();
+  explanations.insert(comes_first ? explanations.begin() : explanations.end(),
+                      {{"unanswered", text, {found->index}, {found->node}}, cause_part});
+  for (Explanation& each : explanations)
+    if (each.kind == "stats" && !wait.was_disturbed) each.circumstances = "";
+}
+
 }  // namespace
 
 void add_causes(const TestOptions& options, const MessageLog& messages, Trial& trial) {
@@ -215,9 +362,7 @@ void add_causes(const TestOptions& options, const MessageLog& messages, Trial& t
   }
   // What a silenced node sent is not in the log.
   const auto is_silenced = [](const Explanation& each) { return each.kind == "silenced"; };
-  if (!messages.is_complete() ||
-      std::any_of(results.explanations.begin(), results.explanations.end(), is_silenced))
-    return;
+  if (!messages.is_complete() || std::ranges::any_of(results.explanations, is_silenced)) return;
   for (Explanation& explanation : results.explanations) {
     if (explanation.kind == "final-read" && explanation.values.contains("least"))
       explanation.cause = why_too_low(messages, trial.began, explanation);
