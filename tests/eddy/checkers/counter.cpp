@@ -9,7 +9,7 @@ namespace eddy {
 namespace {
 
 /// The sum, or the limit of 64 bits that it exceeds.
-std::int64_t limited_sum(std::int64_t a, std::int64_t b) {
+std::int64_t saturating_add(std::int64_t a, std::int64_t b) {
   std::int64_t sum = 0;
   if (!__builtin_add_overflow(a, b, &sum)) return sum;
   return a < 0 ? INT64_MIN : INT64_MAX;
@@ -19,8 +19,8 @@ std::int64_t limited_sum(std::int64_t a, std::int64_t b) {
   throw CheckerError("sum-overflow", "a possible sum does not fit into 64 bits");
 }
 
-std::int64_t exact_sum(std::int64_t a, std::int64_t b) {
-  const std::int64_t sum = limited_sum(a, b);
+std::int64_t checked_add(std::int64_t a, std::int64_t b) {
+  const std::int64_t sum = saturating_add(a, b);
   if (sum == INT64_MIN || sum == INT64_MAX) throw_overflow();
   return sum;
 }
@@ -49,7 +49,7 @@ std::vector<Range> acceptable_sums(const History& history) {
     if (op.type != OpType::ok && op.type != OpType::info) continue;
     const std::int64_t delta = integer_of(op, "non-integer-delta", "added");
     if (op.type == OpType::ok)
-      acknowledged = exact_sum(acknowledged, delta);
+      acknowledged = checked_add(acknowledged, delta);
     else
       indefinite.push_back(delta);
   }
@@ -57,7 +57,7 @@ std::vector<Range> acceptable_sums(const History& history) {
   for (const std::int64_t delta : indefinite) {
     std::vector<Range> all = sums;
     for (const auto& [low, high] : sums)
-      all.push_back({exact_sum(low, delta), exact_sum(high, delta)});
+      all.push_back({checked_add(low, delta), checked_add(high, delta)});
     std::ranges::sort(all, [](Range a, Range b) { return a.low < b.low; });
     sums.clear();
     for (const Range& range : all)
@@ -110,9 +110,9 @@ void check_all_reads(const History& history, CheckResult& result) {
       const auto delta = op.value.get<std::int64_t>();
       const bool has_failed = pairs[i] != unpaired && history[pairs[i]].type == OpType::fail;
       std::int64_t& limit = delta < 0 ? least : greatest;
-      if (op.type == OpType::invoke && !has_failed) limit = limited_sum(limit, delta);
+      if (op.type == OpType::invoke && !has_failed) limit = saturating_add(limit, delta);
       std::int64_t& own = own_adds[op.process];
-      if (op.type == OpType::ok) own = limited_sum(own, delta);
+      if (op.type == OpType::ok) own = saturating_add(own, delta);
     } else if (op.f == "read" && op.type == OpType::ok) {
       const Sentence who_read("{} read {}", client_of(op), quote(op.value));
       if (!is_integer(op.value)) {

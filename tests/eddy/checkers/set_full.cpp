@@ -109,7 +109,7 @@ class ElementScanner {
   const std::vector<std::size_t> pairs_;
   const std::string& add_;
   CheckResult& result_;
-  ValueNumbers numbers_;
+  Interner numbers_;
   std::vector<Element> elements_;  ///< by number
 };
 

@@ -6,7 +6,7 @@ using namespace eddy;
 
 TEST_CASE("values are the same if value and type are equal") {
   const Json large = parse_exactly("18446744073709551616");
-  ValueNumbers numbers;
+  Interner numbers;
   const std::vector<Json> different = {5,
                                        5.0,
                                        "5",
@@ -23,7 +23,7 @@ TEST_CASE("values are the same if value and type are equal") {
   }
   CHECK(numbers.number("5") == 2);
   CHECK(numbers.find(-0.0) == 4);
-  CHECK(numbers.find("6") == ValueNumbers::none);
+  CHECK(numbers.find("6") == Interner::none);
   CHECK(same_value({{"a", {-0.0, 1}}}, {{"a", {0.0, 1}}}));
 }
 

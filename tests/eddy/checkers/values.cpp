@@ -67,7 +67,7 @@ int compare_values(const Json& a, const Json& b) {
   return a < b ? -1 : (b < a ? 1 : 0);
 }
 
-std::size_t ValueNumbers::number(const Json& value) {
+std::size_t Interner::number(const Json& value) {
   const std::size_t next = values_.size();
   const std::size_t number =
       is_int64(value) ? integers_.try_emplace(value.get<std::int64_t>(), next).first->second
@@ -76,7 +76,7 @@ std::size_t ValueNumbers::number(const Json& value) {
   return number;
 }
 
-std::size_t ValueNumbers::find(const Json& value) const {
+std::size_t Interner::find(const Json& value) const {
   const auto number_in = [](const auto& numbers, const auto& key) {
     const auto entry = numbers.find(key);
     return entry == numbers.end() ? none : entry->second;

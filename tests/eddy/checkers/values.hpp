@@ -34,7 +34,7 @@ struct NotComparable : std::runtime_error {
 int compare_values(const Json& a, const Json& b);
 
 /// Gives each different value (same_value()) a number, from 0 on.
-class ValueNumbers {
+class Interner {
  public:
   static constexpr std::size_t none = static_cast<std::size_t>(-1);
 

@@ -144,7 +144,7 @@ std::string note_on_repeats(const TestOptions& options, const MessageLog& log,
         last_sent.emplace(Json{message.src, message.dest, body}, message.sent);
     const Time gap = message.sent - std::exchange(last->second, message.sent);
     if (!is_new && glomers::to_ms(gap) < std::max(short_ms, round_trip_ms))
-      ++repeats[fmt::format("`{}` from {} to {}", cut_short(std::string(type_of(body))),
+      ++repeats[fmt::format("`{}` from {} to {}", abbreviate(std::string(type_of(body))),
                             message.src, message.dest)];
   }
   const auto most = std::ranges::max_element(
@@ -178,8 +178,9 @@ std::optional<Explanation> dead_thread(const MessageLog& log) {
 
 /// Whether a test may have failed because nodes share nothing.
 bool nodes_are_alone(const TestOptions& options, const Results& results) {
-  const bool is_easy = options.workload == "echo" || options.workload == "unique-ids";
-  if (is_easy || options.node_count == 1 || !results.traffic || results.explanations.empty())
+  const bool needs_no_sharing = options.workload == "echo" || options.workload == "unique-ids";
+  if (needs_no_sharing || options.node_count == 1 || !results.traffic ||
+      results.explanations.empty())
     return false;
   const Explanation& first = results.explanations.front();
   return results.traffic->servers.sent == 0 && first.part == "workload" &&
@@ -201,7 +202,7 @@ struct Wait {
 
 /// Describes a node's request that had no reply.
 std::string describe(const LoggedMessage& request, Time began) {
-  const std::string type = cut_short(std::string(type_of(parse_exactly(request.body))));
+  const std::string type = abbreviate(std::string(type_of(parse_exactly(request.body))));
   if (!request.lost.empty())
     return fmt::format(" The `{}` of {} to {} was lost at {}.", type, request.src, request.dest,
                        in_seconds((request.lost[0] - began).count()));

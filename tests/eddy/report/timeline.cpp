@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <tuple>
 
 #include "tests/eddy/report/diagnosis.hpp"
 
@@ -35,7 +34,7 @@ Timeline timeline(const Trial& trial, const MessageLog& messages) {
     const LoggedMessage& message = messages.messages()[id];
     if (message.traffic != Traffic::Kind::server) continue;
     const std::string text =
-        fmt::format("    #{} {} -> {} {}", id, message.src, message.dest, cut_short(message.body));
+        fmt::format("    #{} {} -> {} {}", id, message.src, message.dest, abbreviate(message.body));
     events.push_back({message.sent - trial.began, text, id});
     for (const Time time : message.received) events.push_back({time - trial.began, "arrived", id});
     for (const Time time : message.lost) events.push_back({time - trial.began, "LOST", id});

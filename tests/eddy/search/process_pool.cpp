@@ -10,7 +10,6 @@
 #include <cerrno>
 #include <cstring>
 #include <iostream>
-#include <system_error>
 #include <thread>
 #include <utility>
 #include <vector>

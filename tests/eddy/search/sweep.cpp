@@ -1,6 +1,5 @@
 #include "tests/eddy/search/sweep.hpp"
 
-#include <set>
 #include <utility>
 
 #include "tests/eddy/run/results.hpp"

@@ -134,7 +134,7 @@ TEST_CASE("an interrupt ends shrinking, and the smallest test so far stays") {
   const TestOptions smallest = shrink(options, failed, [](const ShrinkProgress& now) {
     if (now.trials == 5) raise(SIGINT);
   });
-  CHECK(forget_interrupt());
+  CHECK(clear_interrupt());
   CHECK(operations_done(smallest, run_trial(smallest).history).size() <
         operations_done(options, failed.history).size());
 }

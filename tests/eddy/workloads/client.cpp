@@ -82,7 +82,7 @@ std::optional<SchemaError> find_schema_error(const Json& reply, const ReplySchem
   for (const auto& [name, value] : reply.items())
     if (!schema.has_more && !expected.contains(name))
       return mismatch(
-          fmt::format("field '{}' does not belong to {}", cut_short(name), schema.type));
+          fmt::format("field '{}' does not belong to {}", abbreviate(name), schema.type));
   if (reply.contains("msg_id") && !is_integer(reply["msg_id"]))
     return mismatch("field 'msg_id' must be an integer");
   return std::nullopt;

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <utility>
 
 #include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/workloads/client.hpp"

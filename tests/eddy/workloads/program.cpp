@@ -14,11 +14,8 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <map>
 #include <memory>
-#include <sstream>
 #include <stdexcept>
-#include <system_error>
 #include <thread>
 
 #include "tests/eddy/history/sentence.hpp"
@@ -162,8 +159,8 @@ Requests read_requests(const Words& command, std::size_t count) {
     try {
       add_request(line, requests);
     } catch (const std::exception& error) {
-      throw std::invalid_argument(
-          fmt::format("`{}` printed line {}, {}: {}", name, number, cut_short(line), error.what()));
+      throw std::invalid_argument(fmt::format("`{}` printed line {}, {}: {}", name, number,
+                                              abbreviate(line), error.what()));
     }
   }
   if (requests.load.empty())

@@ -2,10 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <set>
 #include <stdexcept>
-#include <utility>
 
 #include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/checkers/findings.hpp"
@@ -92,7 +90,7 @@ CheckResult check_value_propagation(const History& history, const WorkloadOption
   StaleReads stale(history, options,
                    {.limit = 5s, .one_way = false, .limit_without_partition = 2s});
   std::vector<const Op*> acknowledged;
-  ValueNumbers numbers;
+  Interner numbers;
   std::vector<const Op*> last_reads;  // by the number of a value that they returned
   const auto last_read = [&](const Json& value) -> const Op*& {
     const std::size_t number = numbers.number(value);

@@ -67,7 +67,7 @@ void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
 CheckResult check_unique_ids(const History& history, const CheckOptions&) {
   std::size_t attempted = 0;
   Ops generated;
-  ValueNumbers numbers;
+  Interner numbers;
   std::vector<Ops> ops_by_id;
   for (const Op& op : history) {
     if (op.f != "generate") continue;
@@ -81,7 +81,7 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
 
   CheckResult result;
   result.figures = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
-  if (const std::size_t null = numbers.find(nullptr); null != ValueNumbers::none)
+  if (const std::size_t null = numbers.find(nullptr); null != Interner::none)
     result.add_strict_only("null-id",
                            client_of(*ops_by_id[null][0]) + " got null, which is not an id.");
   std::erase_if(ops_by_id, [](const Ops& ops) { return ops.size() < 2; });

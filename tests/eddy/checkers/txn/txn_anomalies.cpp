@@ -17,9 +17,9 @@ namespace {
 void add_dirty_read(const TxnHistory& history, const std::string& anomaly, const Txn& reader,
                     int version, const Txn& writer, const std::string& why, TxnVerdict& verdict) {
   verdict.add(anomaly,
-              Sentence("{} read {} from key {}, which {} {}{}", client_of(*reader.begin),
+              Sentence("{} read {} from key {}, which {} {}{}", client_of(*reader.invocation),
                        quote(history.value_of(version)), quote(history.key_of(version)),
-                       client_of(*writer.begin), wrote(history), why),
+                       client_of(*writer.invocation), wrote(history), why),
               values_of(history, version));
 }
 
@@ -57,7 +57,8 @@ void find_intermediate_reads(const TxnHistory& history, TxnVerdict& verdict) {
             last_writes.try_emplace(history.key_number(write.version), write.version);
         if (is_first) continue;
         const int overwritten = std::exchange(last->second, write.version);
-        overwriters[overwritten] = {&txn, micro_ops == &txn.invoked ? txn.begin : txn.end};
+        overwriters[overwritten] = {&txn,
+                                    micro_ops == &txn.invoked ? txn.invocation : txn.completion};
       }
     }
   }
@@ -66,7 +67,7 @@ void find_intermediate_reads(const TxnHistory& history, TxnVerdict& verdict) {
     for (const MicroOp& read : txn.completed) {
       if (read.is_write || history.is_initial(read.version)) continue;
       const auto writer = overwriters.find(read.version);
-      if (writer == overwriters.end() || writer->second.second == txn.end) continue;
+      if (writer == overwriters.end() || writer->second.second == txn.completion) continue;
       add_dirty_read(history, "G1b", txn, read.version, *writer->second.first,
                      history.has_lists ? " before another element in the same transaction."
                                        : " and replaced in the same transaction.",
@@ -98,7 +99,7 @@ void find_lost_updates(const TxnHistory& history, TxnVerdict& verdict) {
     const int version = std::get<0>(seen);
     Sentence names;
     for (std::size_t i = 0; i < txns.size() && i < max_shown; ++i)
-      names += (i == 0 ? "" : ", ") + client_of(*txns[i]->begin);
+      names += (i == 0 ? "" : ", ") + client_of(*txns[i]->invocation);
     if (txns.size() > max_shown) names += ", ...";
     verdict.add("lost-update",
                 Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
@@ -119,7 +120,7 @@ void find_internal_nulls(const TxnHistory& history, TxnVerdict& verdict) {
       if (null_before && !micro_op.is_write && !history.is_initial(micro_op.version))
         verdict.result.add_strict_only(
             "internal-null",
-            Sentence("{} read null and then the value {} of key {}.", client_of(*txn.begin),
+            Sentence("{} read null and then the value {} of key {}.", client_of(*txn.invocation),
                      quote(history.value_of(micro_op.version)),
                      quote(history.key_of(micro_op.version))),
             values_of(history, micro_op.version));
@@ -180,7 +181,7 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
       steps.end());
   const auto name = [&](std::size_t i) { return fmt::format("T{}", i % steps.size() + 1); };
   const auto full_name = [&](std::size_t i) {
-    return Sentence("{} ({})", name(i), client_of(*history.txns[at(steps[i].from)].begin));
+    return Sentence("{} ({})", name(i), client_of(*history.txns[at(steps[i].from)].invocation));
   };
   Json reasons = Json::array();
   Sentence sentence;
@@ -188,7 +189,7 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
     const Reason reason = reason_of(history, order, steps[i]);
     reasons.push_back(reason.data);
     if (i >= max_steps_in_words) {
-      sentence += mention(*history.txns[at(steps[i].from)].begin, "");
+      sentence += mention(*history.txns[at(steps[i].from)].invocation, "");
       continue;
     }
     const bool is_last = i + 1 == steps.size();
@@ -239,8 +240,8 @@ Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version) {
   const std::string key = quote(history.key_of(version));
   const std::string value = quote(history.value_of(version));
   if (history.has_lists && !history.is_initial(version))
-    return Sentence("{} read key {} up to {}", client_of(*txn.begin), key, value);
-  return Sentence("{} read {} from key {}", client_of(*txn.begin), value, key);
+    return Sentence("{} read key {} up to {}", client_of(*txn.invocation), key, value);
+  return Sentence("{} read {} from key {}", client_of(*txn.invocation), value, key);
 }
 
 Json values_of(const TxnHistory& history, int version) {

@@ -52,7 +52,7 @@ class CausalityChecker {
     for (int txn = 0; txn < order_.node_count(); ++txn) {
       if (txn_of(txn).failed()) continue;
       const auto [number, is_first] =
-          numbers.try_emplace(txn_of(txn).begin->process, numbers.size());
+          numbers.try_emplace(txn_of(txn).invocation->process, numbers.size());
       const std::size_t process = process_[at(txn)] = number->second;
       if (is_first) {
         last.push_back(txn);
@@ -194,7 +194,7 @@ class CausalityChecker {
     verdict_.add("causality",
                  Sentence("{}{}, although in causal order {} had already {} {} there.",
                           read_sentence(history_, txn_of(constraint.reader), constraint.version),
-                          missing, client_of(*txn_of(writer_[at(constraint.earlier)]).begin),
+                          missing, client_of(*txn_of(writer_[at(constraint.earlier)]).invocation),
                           history_.has_lists ? "appended" : "written", value),
                  values_of(history_, constraint.version));
   }
@@ -203,7 +203,7 @@ class CausalityChecker {
     verdict_.add("causality",
                  Sentence("{}, although in causal order {} {} it only later.",
                           read_sentence(history_, txn_of(reader), version),
-                          client_of(*txn_of(writer_[at(version)]).begin), wrote(history_)),
+                          client_of(*txn_of(writer_[at(version)]).invocation), wrote(history_)),
                  values_of(history_, version));
   }
 

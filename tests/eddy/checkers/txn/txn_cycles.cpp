@@ -161,7 +161,7 @@ class GraphBuilder {
     std::map<std::int64_t, int> last_by_process;
     for (int txn = 0; txn < graph_.txn_count; ++txn) {
       if (!history_.txns[at(txn)].ok()) continue;
-      const std::int64_t process = history_.txns[at(txn)].begin->process;
+      const std::int64_t process = history_.txns[at(txn)].invocation->process;
       const auto [last, is_first] = last_by_process.try_emplace(process, txn);
       if (is_first) continue;
       graph_.digraph.add_edge(std::exchange(last->second, txn), txn, EdgeType::process);
@@ -175,8 +175,8 @@ class GraphBuilder {
     std::vector<std::pair<const Op*, int>> events;
     for (int txn = 0; txn < graph_.txn_count; ++txn) {
       const Txn& each = history_.txns[at(txn)];
-      if (each.end != nullptr) events.emplace_back(each.begin, txn);
-      if (each.ok()) events.emplace_back(each.end, txn);
+      if (each.completion != nullptr) events.emplace_back(each.invocation, txn);
+      if (each.ok()) events.emplace_back(each.completion, txn);
     }
     std::ranges::sort(events);  // the ops are in one vector, in order
     int last_end = -1;

@@ -29,8 +29,8 @@ struct MicroOp {
 };
 
 struct Txn {
-  const Op* begin = nullptr;       ///< its invocation
-  const Op* end = nullptr;         ///< its completion; null if there is none
+  const Op* invocation = nullptr;
+  const Op* completion = nullptr;  ///< null if there is none
   std::vector<MicroOp> invoked;    ///< the writes of its invocation
   std::vector<MicroOp> completed;  ///< the micro-operations of its completion
 
@@ -38,17 +38,19 @@ struct Txn {
   std::vector<int> reads = {};
   std::vector<int> writes = {};
 
-  bool ok() const { return end != nullptr && end->type == OpType::ok; }
-  bool failed() const { return end != nullptr && end->type == OpType::fail; }
-  const std::vector<MicroOp>& micro_ops() const { return end == nullptr ? invoked : completed; }
+  bool ok() const { return completion != nullptr && completion->type == OpType::ok; }
+  bool failed() const { return completion != nullptr && completion->type == OpType::fail; }
+  const std::vector<MicroOp>& micro_ops() const {
+    return completion == nullptr ? invoked : completed;
+  }
 };
 
 /// The transactions of a history. It points into the history.
 struct TxnHistory {
   std::vector<Txn> txns;  ///< by completion; those without one at the end
   std::vector<TxnVersion> versions;
-  ValueNumbers keys;
-  ValueNumbers values;
+  Interner keys;
+  Interner values;
   bool has_lists = false;  ///< keys hold lists, to which transactions append
 
   /// The number of a key's version. A version that the history did not have gets a new one.
@@ -64,7 +66,7 @@ struct TxnHistory {
   /// Whether the transaction takes part in the dependency graph. In Elle, one with an unknown
   /// outcome does so only for lists.
   bool counts(const Txn& txn) const {
-    return txn.ok() || (has_lists && txn.end != nullptr && !txn.failed());
+    return txn.ok() || (has_lists && txn.completion != nullptr && !txn.failed());
   }
 
  private:

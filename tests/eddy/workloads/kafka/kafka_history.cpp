@@ -85,7 +85,7 @@ class KafkaReader {
 
   KafkaHistory result_;
   std::map<std::string, KafkaLog*> logs_;
-  std::map<const KafkaLog*, ValueNumbers> numbers_;  ///< of its messages
+  std::map<const KafkaLog*, Interner> numbers_;  ///< of its messages
 };
 
 /// Records who sent each message, and whether it was polled.
@@ -132,7 +132,7 @@ Json KafkaMessage::values() const {
 }
 
 std::string KafkaLog::name() const {
-  return "key " + cut_short(key);
+  return "key " + abbreviate(key);
 }
 
 bool KafkaOp::is_access() const {

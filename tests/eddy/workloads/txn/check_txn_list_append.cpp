@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -128,7 +127,7 @@ class ListChecker {
   }
 
   Sentence read_text(const Txn& txn, const MicroOp& read) const {
-    return Sentence("{} read {} from key {}", client_of(*txn.begin),
+    return Sentence("{} read {} from key {}", client_of(*txn.invocation),
                     read.is_null ? "null" : quote(json(read.elements)),
                     quote(history_.key_of(read.version)));
   }
@@ -151,13 +150,14 @@ class ListChecker {
                        type_mismatch(history_.value_of(element))));
         if (writer->second->failed()) dirty = element;
         if (dirty < 0 || !writer->second->ok()) continue;
-        verdict_.add("dirty-update",
-                     Sentence("{} appended {} to key {} after {}, which {} appended in a "
-                              "transaction that failed.",
-                              client_of(*writer->second->begin), quote(history_.value_of(element)),
-                              quote(history_.key_of(element)), quote(history_.value_of(dirty)),
-                              client_of(*writers[dirty]->begin)),
-                     values_of(history_, dirty));
+        verdict_.add(
+            "dirty-update",
+            Sentence("{} appended {} to key {} after {}, which {} appended in a "
+                     "transaction that failed.",
+                     client_of(*writer->second->invocation), quote(history_.value_of(element)),
+                     quote(history_.key_of(element)), quote(history_.value_of(dirty)),
+                     client_of(*writers[dirty]->invocation)),
+            values_of(history_, dirty));
         dirty = -1;
       }
     }
@@ -244,7 +244,7 @@ class ListChecker {
   /// Strict-only: a list lacks what the process had read or appended in an earlier
   /// transaction.
   void find_forgotten_elements(const Txn& txn) {
-    auto& known = known_[txn.begin->process];
+    auto& known = known_[txn.invocation->process];
     for (const MicroOp& read : txn.completed) {
       if (read.is_write) continue;
       const std::set<int> seen(read.elements.begin(), read.elements.end());
@@ -256,7 +256,7 @@ class ListChecker {
           "forgotten-element",
           Sentence("{} read a list from key {} that lacks {}, though the process had already read "
                    "or appended it.",
-                   client_of(*txn.begin), quote(history_.key_of(read.version)),
+                   client_of(*txn.invocation), quote(history_.key_of(read.version)),
                    quote(history_.value_of(*missing))),
           values_of(history_, *missing));
     }

@@ -136,7 +136,7 @@ class StrictFinder {
           "duplicate-write",
           Sentence("{} transactions wrote {} to key {}. The first was that of {}.", count,
                    quote(history_.value_of(version)), quote(history_.key_of(version)),
-                   client_of(*(*writers.begin())->begin)),
+                   client_of(*(*writers.begin())->invocation)),
           values_of(history_, version));
     }
   }
@@ -153,7 +153,7 @@ class StrictFinder {
         Sentence why = "nobody ever wrote.";
         if (const auto requested = requested_.find(version); requested != requested_.end())
           why = Sentence("no reply acknowledged: {} had requested to write it.",
-                         client_of(*requested->second->begin));
+                         client_of(*requested->second->invocation));
         result_.add_strict_only("garbage-read",
                                 Sentence("{}{}, which {}", read_sentence(history_, txn, version),
                                          type_mismatch(history_.value_of(version)), why),
@@ -168,7 +168,7 @@ class StrictFinder {
   }
 
   void find_forgotten_keys(const Txn& txn) {
-    std::set<int>& known = known_keys_[txn.begin->process];
+    std::set<int>& known = known_keys_[txn.invocation->process];
     for (const int read : txn.reads)
       if (history_.is_initial(read) && known.count(history_.key_number(read)) > 0)
         result_.add_strict_only(

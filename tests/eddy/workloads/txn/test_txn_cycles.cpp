@@ -32,8 +32,9 @@ class PlainGraph {
     if (type == EdgeType::wr) return any_pair(from.writes, to.reads, same);
     if (type == EdgeType::ww) return any_pair(from.writes, to.writes, follows);
     if (type == EdgeType::rw) return any_pair(from.reads, to.writes, follows);
-    const bool is_earlier = from.end->index < to.begin->index;
-    return is_earlier && (type == EdgeType::realtime || from.begin->process == to.begin->process);
+    const bool is_earlier = from.completion->index < to.invocation->index;
+    return is_earlier &&
+           (type == EdgeType::realtime || from.invocation->process == to.invocation->process);
   }
 
   bool has_cycle(Level level) const {
