@@ -63,6 +63,11 @@ TEST_CASE("delta debugging finds the items that fail together") {
     CHECK(minimize(hundred, contains_all(wanted)) == wanted);
 }
 
+TEST_CASE("the last reads are no operations to remove, even if they are not marked as final") {
+  TestOptions options = failing("g-set", "dropped-value");
+  CHECK(shrunk(options).test.time_limit_s < options.time_limit_s);
+}
+
 TEST_CASE("shrinking keeps the anomaly and leaves little else") {
   TestOptions options = failing("broadcast", "dropped-value");
   options.node_count = 3;

@@ -43,7 +43,7 @@ std::string mismatch(const Op& request, const Op& reply) {
   if (!reply.unrequested.empty())
     return fmt::format(" received the keys {}, which it had not requested.",
                        quote(reply.unrequested));
-  if (reply.f != "txn") return "";
+  if (reply.f != "txn" || !request.value.is_array()) return "";
   const Json& requested = request.value;
   const Json& got = reply.value;
   if (std::equal(got.begin(), got.end(), requested.begin(), requested.end(), repeats)) return "";

@@ -107,8 +107,8 @@ class CausalityChecker {
         if (--causes_left[at(effect.to)] == 0) ready.push(effect.to);
       // Drops clocks that no effect needs any more, as all of them could fill the memory.
       for (const int cause : causes_[at(txn)])
-        if (--effects_left[at(cause)] == 0) clocks_[at(cause)] = {};
-      if (effects_left[at(txn)] == 0) clocks_[at(txn)] = {};
+        if (--effects_left[at(cause)] == 0) clocks_[at(cause)] = Clock();
+      if (effects_left[at(txn)] == 0) clocks_[at(txn)] = Clock();
     }
   }
 

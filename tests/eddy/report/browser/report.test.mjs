@@ -113,6 +113,10 @@ use("broadcast-smallest", "the first line says why values are lost", async (page
   assert.match(await page.locator(".cause").first().textContent(), /nodes sent nothing to each other/);
 });
 
+use("broadcast-smallest", "the smallest test links to the whole one", async (page) => {
+  assert.equal(await page.locator('a[href="../report.html"]').count(), 1);
+});
+
 use("kafka-invalid", "a finding shows the log of its key", async (page) => {
   await showFinding(page);
   assert.ok(await page.locator(".log td").count() > 0);
