@@ -14,7 +14,7 @@ bool contains(const std::vector<T>& items, const std::type_identity_t<T>& item) 
   return std::find(items.begin(), items.end(), item) != items.end();
 }
 
-/// The parts between the separators. One at the end of the text begins no further part.
+/// The parts between the separators. A trailing separator adds no empty part.
 inline std::vector<std::string> split(const std::string& text, char separator) {
   std::vector<std::string> parts;
   std::istringstream in(text);

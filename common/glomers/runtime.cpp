@@ -59,19 +59,19 @@ void run(Node& node) {
   std::string input;
   static char buffer[1 << 20];  // as large as a pipe can be, so that a read takes all there is
   // The process may have been stopped while messages arrived. All that is known is that they
-  // arrived after the last look at the input.
+  // arrived after the last poll of the input.
   Time last_poll{0};
   for (;;) {
-    Time look = now();
+    Time poll_time = now();
     const int ready = wait_for_input(node);
     if (ready > 0) {
-      look = now();
+      poll_time = now();
       const ssize_t size = read(STDIN_FILENO, buffer, sizeof buffer);
       if (size <= 0) return;
       input.append(buffer, static_cast<std::size_t>(size));
       handle_lines(node, input, last_poll);
     }
-    if (ready >= 0) last_poll = look;
+    if (ready >= 0) last_poll = poll_time;
     node.advance(now());
     write_output(node);
   }
