@@ -179,7 +179,6 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& fol
   }
   Json row = row_of(results, part.limits);
   row["report"] = (fs::relative(test, folder) / "report.html").generic_string();
-  row["was-late"] = results.value("/lateness/matters"_json_pointer, false);
   return row;
 }
 

@@ -367,11 +367,11 @@ void add_causes(const TestOptions& options, const MessageLog& messages, Trial& t
   for (Explanation& explanation : results.explanations) {
     if (explanation.kind == "final-read" && explanation.values.contains("least"))
       explanation.cause = why_too_low(messages, trial.began, explanation);
-    if (explanation.kind != "lost" || !explanation.values.contains("value")) continue;
+    const Json* const value = find_ptr(explanation.values, "value");
+    if (explanation.kind != "lost" || !value) continue;
     std::vector<std::string> nodes = explanation.nodes;
     for (const std::string& node : node_ids(options)) nodes.push_back(node);
-    const Reason reason =
-        why_lacking(messages, trial.history, trial.began, explanation.values["value"], nodes);
+    const Reason reason = why_lacking(messages, trial.history, trial.began, *value, nodes);
     explanation.cause = reason.text;
     explanation.message = reason.message;
   }

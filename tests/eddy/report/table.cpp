@@ -52,12 +52,11 @@ Json row_of(const Json& results, const Limits& limits) {
     if (!kept && valid == true) verdict = "over limit";
     figures.push_back({{"name", name}, {"value", value}, {"limit", limit}, {"kept", kept}});
   };
-  if (verdict == "failed")
-    return {{"verdict", verdict}, {"why", results.value("why", "")}, {"figures", figures}};
-  for (const auto& [figure, limit] : limits) add(figure, limit);
   std::string why = results.value("why", "");
+  const bool was_busy = results.value("/lateness/matters"_json_pointer, false);
+  if (verdict != "failed")
+    for (const auto& [figure, limit] : limits) add(figure, limit);
   if (verdict == "over limit") {
-    const bool was_busy = results.value("/lateness/matters"_json_pointer, false);
     // Maelstrom does not say whether the machine was busy.
     const double share = !results.contains("maelstrom")
                              ? 1
@@ -75,7 +74,7 @@ Json row_of(const Json& results, const Limits& limits) {
     if (results.contains(path_of(name)) && std::ranges::none_of(limits, has_name))
       add(name, nullptr);
   }
-  return {{"verdict", verdict}, {"why", why}, {"figures", figures}};
+  return {{"verdict", verdict}, {"why", why}, {"figures", figures}, {"was-late", was_busy}};
 }
 
 std::string figures_text(const Json& row) {

@@ -13,10 +13,10 @@ namespace eddy {
 /// `median-ms` and `max-ms` of the stable latency, `lag-s`, and `send-p99-ms` or the like.
 using Limits = std::vector<std::pair<std::string, double>>;
 
-/// A test's row of a table: {"verdict", "why", "figures"}. A figure is {"name", "value", "limit",
-/// "kept"}; `limit` may be null. The verdict of a valid test beyond a limit is "over limit", or
-/// "unknown" if the machine was too busy to measure it. Throws std::invalid_argument for an unknown
-/// figure.
+/// A test's row of a table: {"verdict", "why", "figures", "was-late"}. A figure is {"name",
+/// "value", "limit", "kept"}; `limit` may be null. The verdict of a valid test beyond a limit is
+/// "over limit", or "unknown" if the machine was too busy to measure it. Throws
+/// std::invalid_argument for an unknown figure.
 Json row_of(const Json& results, const Limits& limits = {});
 
 /// "msgs/op 1.08 (< 30), lag-s 0.1"

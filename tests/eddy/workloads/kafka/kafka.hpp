@@ -108,9 +108,10 @@ KafkaHistory read_kafka_history(const History& history);
 /// throws an exception: "null-pointer", "index-out-of-bounds", "no-writer-of-value".
 CheckResult check_kafka(const History& history);
 
-/// The longest time that a message had been known when a poll began that did not reach it:
+/// Adds the figure "worst-realtime-lag", the longest time that a message had been known when a poll
+/// began that did not reach it:
 /// {"time": s, "lag": s}, and "process" and "key" if there was any.
-Json worst_realtime_lag(const KafkaHistory& history);
+void add_worst_lag(const KafkaHistory& history, CheckResult& result);
 
 /// Judges how soon messages become visible. If a path of working links has led from each node to
 /// each other for 3 s, a poll must return something of every key in which a message beyond the
