@@ -90,7 +90,10 @@ std::optional<SchemaError> find_schema_error(const Json& reply, const ReplySchem
 
 void call(ClientPort& port, const Invocation& invocation, Request request, Done done,
           std::function<void(const Json&)> on_reply) {
-  port.rpc(request.body, [=, value = invocation.value](const RpcResult& result) {
+  Json body = std::move(request.body);
+  port.rpc(std::move(body), [request = std::move(request), done = std::move(done),
+                             on_reply = std::move(on_reply),
+                             value = invocation.value](const RpcResult& result) {
     if (!result.ok()) return done(completion_of(*result.error, request.on_error, value));
     const Json& reply = *result.value;
     if (const auto error = find_schema_error(reply, request.reply))
