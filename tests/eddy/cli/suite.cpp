@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "tests/eddy/cli/commands.hpp"
+#include "tests/eddy/nodes/program_module.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/table.hpp"
 #include "tests/eddy/run/results.hpp"
@@ -28,11 +29,6 @@ namespace eddy {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// This project's nodes.
-std::string solutions_folder() {
-  return (executable_path().parent_path() / "solutions").string();
-}
 
 struct SuiteOptions {
   std::string table;

@@ -13,8 +13,7 @@ namespace eddy {
 /// Knows what a power failure would leave of the files in a folder:
 /// - what a file had when it was last synced, and a random first part of what was written since;
 /// - the names of files (new, renamed, deleted) as they are, or as they were when a file or a
-/// folder
-///   was last synced. A journal, as that of ext4 or XFS, writes them in order;
+///   folder was last synced. A journal, such as that of ext4 or XFS, writes them in order;
 /// - the new length of a file that was truncated.
 class Disk {
  public:

@@ -1,9 +1,7 @@
-#include "tests/eddy/traced/traced_loop.hpp"
+// The host of a node whose processes the tracer runs.
 
 #include <fstream>
-#include <stdexcept>
 
-#include "tests/eddy/nodes/process_host.hpp"
 #include "tests/eddy/traced/tracer.hpp"
 
 namespace eddy {
@@ -19,15 +17,13 @@ bool uses_random_device(const std::string& program) {
 
 class TracedHost : public ProcessHost {
  public:
-  TracedHost(FileLoop& loop, Tracer& tracer, Random random, const std::vector<std::string>& command,
+  TracedHost(Tracer& tracer, Random random, const std::vector<std::string>& command,
              const std::string& id, const NodeLog::Options& log, OnMessage on_message,
              bool power_fails)
-      : ProcessHost(loop, command, id, log, std::move(on_message)),
+      : ProcessHost(tracer, command, id, log, std::move(on_message)),
         program_(command.front()),
         tracer_(tracer),
-        node_(
-            random, [this](const char* kind, const std::string& cause) { fail(kind, cause); },
-            [this] { return !has_read_all(); }) {
+        node_(*this, random) {
     if (power_fails) node_.disk = std::make_unique<Disk>(folder());
     tracer_.add(node_);
   }
@@ -88,31 +84,16 @@ class TracedHost : public ProcessHost {
 
 }  // namespace
 
-TracedLoop::TracedLoop(std::uint64_t seed, Latency lateness, bool power_fails)
-    : tracer_(std::make_unique<Tracer>(seed, lateness)), power_fails_(power_fails) {}
-
-TracedLoop::~TracedLoop() = default;
-
-Time TracedLoop::now() const {
-  return tracer_->now();
+std::unique_ptr<NodeHost> Tracer::make_host(std::vector<std::string> command, const std::string& id,
+                                            const NodeLog::Options& log,
+                                            NodeHost::OnMessage on_message) {
+  return std::make_unique<TracedHost>(*this, random_.split(), command, id, log,
+                                      std::move(on_message), power_fails_);
 }
 
-std::unique_ptr<NodeHost> TracedLoop::make_host(std::vector<std::string> command,
-                                                const std::string& id, const NodeLog::Options& log,
-                                                NodeHost::OnMessage on_message) {
-  return std::make_unique<TracedHost>(*this, *tracer_, tracer_->split_random(), std::move(command),
-                                      id, log, std::move(on_message), power_fails_);
-}
-
-void TracedLoop::turn() {
-  const Time callback = timers_.next_due().value_or(Time::max());
-  if (tracer_->run(callback)) {
-    for (const int fd : ready_files(Time(0))) call_back(fd);
-  } else if (callback == Time::max()) {
-    throw std::logic_error("deadlock: no timer is pending, and the test has not ended");
-  } else {
-    timers_.pop_due(callback)();
-  }
+std::unique_ptr<TracedLoop> make_traced_loop(std::uint64_t seed, Latency lateness,
+                                             bool power_fails) {
+  return std::make_unique<Tracer>(seed, lateness, power_fails);
 }
 
 }  // namespace eddy
