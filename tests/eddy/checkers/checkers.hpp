@@ -25,7 +25,7 @@ CheckResult check_set_full(const History& history, const std::string& add);
 /// with an unknown outcome.
 ///
 /// Figures: "error-count", "errors" (ops), "final-reads" and "acceptable" (the possible
-/// sums, as closed ranges in ascending order). The verdict is unknown if Maelstrom's checker would
+/// sums, as closed ranges in ascending order). Throws CheckerError if Maelstrom's checker would
 /// fail: "non-integer-final-read", "non-integer-delta", "sum-overflow" (64 bits),
 /// "too-many-acceptable-sums".
 CheckResult check_counter(const History& history, const CheckOptions& options = {});

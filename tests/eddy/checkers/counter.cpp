@@ -145,7 +145,9 @@ void check_all_reads(const History& history, CheckResult& result) {
   }
 }
 
-CheckResult check_or_throw(const History& history, const CheckOptions& options) {
+}  // namespace
+
+CheckResult check_counter(const History& history, const CheckOptions& options) {
   std::vector<const Op*> reads;  // the final ones
   for (const Op& op : history) {
     if (op.process == nemesis_process || !op.final || op.type != OpType::ok) continue;
@@ -187,16 +189,6 @@ CheckResult check_or_throw(const History& history, const CheckOptions& options) 
                     {"final-reads", values},
                     {"acceptable", acceptable}};
   return result;
-}
-
-}  // namespace
-
-CheckResult check_counter(const History& history, const CheckOptions& options) {
-  try {
-    return check_or_throw(history, options);
-  } catch (const CheckerError& error) {
-    return unknown_result(error.code, error.sentence + ". Maelstrom's checker fails on that.");
-  }
 }
 
 }  // namespace eddy

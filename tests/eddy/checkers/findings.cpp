@@ -65,10 +65,4 @@ std::vector<std::string> CheckResult::kinds() const {
   return names;
 }
 
-CheckResult unknown_result(const std::string& error, const Sentence& sentence) {
-  CheckResult result;
-  result.set_unknown(error, sentence);
-  return result;
-}
-
 }  // namespace eddy

@@ -71,7 +71,8 @@ struct CheckResult {
 /// {"valid", "explanations": [finding, ...], figures}
 Json to_json(const CheckResult& result);
 
-/// Thrown if the history cannot be judged, because Maelstrom's checker would throw an exception.
+/// Thrown by a checker where Maelstrom's throws an exception. check() then returns the verdict
+/// unknown.
 struct CheckerError : std::runtime_error {
   CheckerError(const char* name, const Sentence& why)
       : std::runtime_error(why.text()), code(name), sentence(why) {}
@@ -79,8 +80,5 @@ struct CheckerError : std::runtime_error {
   const char* code;   ///< a short name, for the figure "error"
   Sentence sentence;  ///< without a full stop
 };
-
-/// A result with nothing but this; see CheckResult::set_unknown().
-CheckResult unknown_result(const std::string& error, const Sentence& sentence);
 
 }  // namespace eddy

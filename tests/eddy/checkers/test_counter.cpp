@@ -15,6 +15,16 @@ CheckResult with_final_read(Script script, const Json& value) {
   return check_counter(script.read(9, value).final().history());
 }
 
+/// Why Maelstrom's checker fails on that history; empty if it does not.
+std::string error_of(const Script& script, const Json& read) {
+  try {
+    with_final_read(script, read);
+  } catch (const CheckerError& error) {
+    return error.code;
+  }
+  return "";
+}
+
 /// Acknowledged adds, by processes 0, 1, ...
 Script adds_of(const std::vector<Json>& deltas) {
   Script script;
@@ -68,7 +78,7 @@ TEST_CASE("with too many possible sums the verdict is unknown") {
   Script script;
   std::int64_t delta = 1;
   for (int i = 0; i < 39; ++i, delta *= 3) script.invoke(i, "add", delta).info(i);
-  CHECK(with_final_read(script, 2).figures["error"] == "too-many-acceptable-sums");
+  CHECK(error_of(script, 2) == "too-many-acceptable-sums");
 }
 
 TEST_CASE("a wrong sum is explained") {
@@ -93,15 +103,15 @@ TEST_CASE("a sum that is too low may be an old state of seq-kv") {
 }
 
 TEST_CASE("values that Maelstrom's checker cannot add up make the verdict unknown") {
-  CHECK(with_final_read(adds_of({INT64_MAX, 1}), 0).figures["error"] == "sum-overflow");
-  CHECK(with_final_read({}, std::uint64_t{1} << 63).figures["error"] == "sum-overflow");
+  CHECK(error_of(adds_of({INT64_MAX, 1}), 0) == "sum-overflow");
+  CHECK(error_of({}, std::uint64_t{1} << 63) == "sum-overflow");
   CHECK(with_final_read(adds_of({INT64_MAX - 1}), 0).verdict == Verdict::invalid);
   // Its checker adds them up in their order, and ignores adds that never ended.
   const std::int64_t half = INT64_MAX / 2;
   CHECK(with_final_read(adds_of({half, half, -half, half}), 2 * half).verdict == Verdict::valid);
   CHECK(with_final_read(Script().invoke(0, "add", "2"), 0).verdict == Verdict::valid);
-  CHECK(with_final_read(adds_of({2}), 2.0).figures["error"] == "non-integer-final-read");
-  CHECK(check_counter(adds_of({"2"}).history()).figures["error"] == "non-integer-delta");
+  CHECK(error_of(adds_of({2}), 2.0) == "non-integer-final-read");
+  CHECK(error_of(adds_of({"2"}), 0) == "non-integer-delta");
 }
 
 TEST_CASE("strange reads of a counter are strict-only") {

@@ -22,8 +22,8 @@ TEST_CASE("values are the same if value and type are equal") {
       CHECK(same_value(different[i], different[j]) == (i == j));
   }
   CHECK(numbers.number("5") == 2);
-  CHECK(numbers.find(-0.0) == 4);
-  CHECK(numbers.find("6") == Interner::none);
+  CHECK(numbers.number(-0.0) == 4);
+  CHECK(numbers.number("6") == different.size());
   CHECK(same_value({{"a", {-0.0, 1}}}, {{"a", {0.0, 1}}}));
 }
 
@@ -43,10 +43,10 @@ TEST_CASE("values are ordered as in Clojure") {
 }
 
 TEST_CASE("values of different types have no order, and neither have objects") {
-  CHECK_THROWS_AS(compare_values(1, "1"), NotComparable);
-  CHECK_THROWS_AS(compare_values(true, 1), NotComparable);
-  CHECK_THROWS_AS(compare_values(Json::object(), Json::object()), NotComparable);
-  CHECK_THROWS_AS(compare_values(Json::array({1, "a"}), Json::array({1, 2})), NotComparable);
+  CHECK_THROWS_AS(compare_values(1, "1"), CheckerError);
+  CHECK_THROWS_AS(compare_values(true, 1), CheckerError);
+  CHECK_THROWS_AS(compare_values(Json::object(), Json::object()), CheckerError);
+  CHECK_THROWS_AS(compare_values(Json::array({1, "a"}), Json::array({1, 2})), CheckerError);
 }
 
 TEST_CASE("all findings are counted, and the first ones listed") {

@@ -9,20 +9,6 @@
 namespace eddy {
 namespace {
 
-/// Replaces -0.0 by 0.0, also within lists and objects.
-Json without_minus_zero(Json value) {
-  if (value.is_number_float() && value == 0.0) return 0.0;
-  if (value.is_structured())
-    for (Json& part : value) part = without_minus_zero(std::move(part));
-  return value;
-}
-
-/// Equal for two values if and only if they are the same value.
-std::string text_of(const Json& value) {
-  std::string text = json_text(value);
-  return text.find("-0.0") == std::string::npos ? text : json_text(without_minus_zero(value));
-}
-
 /// Compares two integers of any length.
 int compare_integers(const Json& a, const Json& b) {
   std::string x = json_text(a);
@@ -46,10 +32,6 @@ std::string key_name(const Json& key) {
   return is_text(key) ? key.get<std::string>() : json_text(key);
 }
 
-bool same_value(const Json& a, const Json& b) {
-  return text_of(a) == text_of(b);
-}
-
 std::string type_mismatch(const Json& value) {
   if (!is_text(value)) return "";
   const auto parsed = try_parse(value.get<std::string>());
@@ -63,7 +45,8 @@ int compare_values(const Json& a, const Json& b) {
     return compare_integers(a, b);
   const bool same_type = (a.is_number() && b.is_number()) || (is_text(a) && is_text(b)) ||
                          (a.is_boolean() && b.is_boolean());
-  if (!same_type) throw NotComparable(fmt::format("{} and {} have no order", quote(a), quote(b)));
+  if (!same_type)
+    throw CheckerError("not-comparable", Sentence("{} and {} have no order", quote(a), quote(b)));
   return a < b ? -1 : (b < a ? 1 : 0);
 }
 
@@ -71,18 +54,9 @@ std::size_t Interner::number(const Json& value) {
   const std::size_t next = values_.size();
   const std::size_t number =
       is_int64(value) ? integers_.try_emplace(value.get<std::int64_t>(), next).first->second
-                      : others_.try_emplace(text_of(value), next).first->second;
+                      : others_.try_emplace(canonical_text(value), next).first->second;
   if (number == next) values_.push_back(value);
   return number;
-}
-
-std::size_t Interner::find(const Json& value) const {
-  const auto number_in = [](const auto& numbers, const auto& key) {
-    const auto entry = numbers.find(key);
-    return entry == numbers.end() ? none : entry->second;
-  };
-  if (is_int64(value)) return number_in(integers_, value.get<std::int64_t>());
-  return number_in(others_, text_of(value));
 }
 
 }  // namespace eddy

@@ -7,42 +7,28 @@
 #include <unordered_map>
 #include <vector>
 
-#include "tests/eddy/json.hpp"
+#include "tests/eddy/checkers/findings.hpp"
 
 namespace eddy {
 
-using glomers::Json;
-
 /// The key as a string, as the keys of JSON objects are: 3 and "3" are the same key to kafka.
 std::string key_name(const Json& key);
-
-/// True if value and type are equal: 5, 5.0 and "5" are three values; -0.0 and 0.0 are one.
-bool same_value(const Json& a, const Json& b);
 
 /// " (text, not a number)" if the value is text that contains a number, else empty. Some programs
 /// return numbers as text.
 std::string type_mismatch(const Json& value);
 
-/// Thrown for two values that have no order, such as a number and a string.
-struct NotComparable : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
-
 /// Compares as Clojure does, by which Maelstrom's checkers sort. Returns a number below, equal to
 /// or above 0. Null comes first; numbers are ordered by value (1 and 1.0 are equal), lists by
-/// length and then by element. Throws NotComparable for different types and for objects.
+/// length and then by element. Throws CheckerError "not-comparable" for different types and for
+/// objects.
 int compare_values(const Json& a, const Json& b);
 
 /// Gives each different value (same_value()) a number, from 0 on.
 class Interner {
  public:
-  static constexpr std::size_t none = static_cast<std::size_t>(-1);
-
   /// The value's number. A new value gets the next one.
   std::size_t number(const Json& value);
-
-  /// The value's number, or `none`.
-  std::size_t find(const Json& value) const;
 
   const Json& value(std::size_t number) const { return values_[number]; }
   std::size_t size() const { return values_.size(); }

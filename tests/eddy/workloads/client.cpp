@@ -10,31 +10,6 @@
 namespace eddy {
 namespace {
 
-/// Whether the JSON is a list of such elements.
-template <class F>
-bool is_list_of(const Json& json, F matches) {
-  return json.is_null() || (json.is_array() && std::all_of(json.begin(), json.end(), matches));
-}
-
-/// Whether the JSON is an object with such values.
-template <class F>
-bool is_object_of(const Json& json, F matches) {
-  return json.is_object() && std::all_of(json.begin(), json.end(), matches);
-}
-
-bool is_message(const Json& json) {
-  return json.is_array() && json.size() == 2 && is_int64(json[0]);
-}
-
-bool is_operation(const Json& json) {
-  return json.is_array() && json.size() == 3 && (json[0] == "r" || json[0] == "w");
-}
-
-bool is_append(const Json& json) {
-  if (!json.is_array() || json.size() != 3) return false;
-  return json[0] == "append" || (json[0] == "r" && shape::list.matches(json[2]));
-}
-
 /// The end of an operation whose request got this error. The history records the error as
 /// "net-timeout" or [name, text].
 Completion completion_of(const glomers::RpcError& error, OnError on_error, const Json& value) {
@@ -47,25 +22,6 @@ Completion completion_of(const glomers::RpcError& error, OnError on_error, const
 }
 
 }  // namespace
-
-namespace shape {
-const Shape any = {"any value", [](const Json&) { return true; }};
-const Shape integer = {"an integer within 64 bits", is_int64};
-const Shape list = {"a list", [](const Json& json) { return json.is_array() || json.is_null(); }};
-const Shape offsets = {"an object of keys and offsets, integers within 64 bits",
-                       [](const Json& json) { return is_object_of(json, is_int64); }};
-const Shape messages_by_key = {
-    "an object of keys and lists of [offset, message], offsets within 64 bits",
-    [](const Json& json) {
-      return is_object_of(json,
-                          [](const Json& messages) { return is_list_of(messages, is_message); });
-    }};
-const Shape completed_operations = {"a list of [\"r\" or \"w\", key, value]", [](const Json& json) {
-                                      return is_list_of(json, is_operation);
-                                    }};
-const Shape completed_appends = {"a list of [\"append\", key, element] and [\"r\", key, list]",
-                                 [](const Json& json) { return is_list_of(json, is_append); }};
-}  // namespace shape
 
 std::optional<SchemaError> find_schema_error(const Json& reply, const ReplySchema& schema) {
   const auto mismatch = [&](const std::string& text) { return SchemaError{text, quote(reply)}; };

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <span>
@@ -50,16 +51,18 @@ struct Shape {
   bool (*matches)(const Json&);
 };
 
-/// As in Maelstrom, null counts as an empty list. Go programs send it.
 namespace shape {
-extern const Shape any;
-extern const Shape integer;               ///< of 64 bits
-extern const Shape list;                  ///< of any values
-extern const Shape offsets;               ///< {key: offset, ...}
-extern const Shape messages_by_key;       ///< {key: [[offset, message], ...], ...}
-extern const Shape completed_operations;  ///< [["r" or "w", key, value], ...]
-extern const Shape completed_appends;     ///< [["append", key, element], ["r", key, list], ...]
+inline constexpr Shape any = {"any value", [](const Json&) { return true; }};
+inline constexpr Shape integer = {"an integer within 64 bits", is_int64};
+/// As in Maelstrom, null counts as an empty list. Go programs send it.
+inline constexpr Shape list = {"a list",
+                               [](const Json& json) { return json.is_array() || json.is_null(); }};
 }  // namespace shape
+
+template <bool (*matches)(const Json&)>
+bool is_list_of(const Json& json) {
+  return shape::list.matches(json) && std::all_of(json.begin(), json.end(), matches);
+}
 
 /// What a reply must look like: this type, all of these fields and, unless `has_more`, no other
 /// field except msg_id and in_reply_to.

@@ -126,15 +126,14 @@ Workload make_g_set(const WorkloadOptions&) {
   return {.next = reads_and("add"), .client = g_set_client, .next_final = each_thread({{"read"}})};
 }
 
-/// Judges the history with check_set_full(). The verdict is unknown where Maelstrom's checker
-/// throws an exception.
+/// Judges the history with check_set_full(). Throws CheckerError where Maelstrom's checker fails.
 CheckResult check_g_set(const History& history, const CheckOptions&) {
   // It sorts the elements, so any two must have an order. 1 and 1.0 have none.
   auto is_less = [](const Json& a, const Json& b) {
     const int order = compare_values(a, b);
     if (order == 0 && !same_value(a, b))
-      throw NotComparable(
-          fmt::format("{} and {} are different, but equal in order", quote(a), quote(b)));
+      throw CheckerError("not-comparable", Sentence("{} and {} are different, but equal in order",
+                                                    quote(a), quote(b)));
     return order < 0;
   };
   try {
@@ -147,11 +146,8 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
     return check_set_full(history, "add");
   } catch (const OpError& error) {
     const Op* const op = find_op(history, error.index);
-    return unknown_result("invalid-op",
-                          Sentence("{} ended its {} with {}, on which Maelstrom's checker fails.",
-                                   client_of(*op), op->f, quote(op->value)));
-  } catch (const NotComparable& error) {
-    return unknown_result("not-comparable", std::string(error.what()) + '.');
+    throw CheckerError(
+        "invalid-op", Sentence("{} ended its {} with {}", client_of(*op), op->f, quote(op->value)));
   }
 }
 

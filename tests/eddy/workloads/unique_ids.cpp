@@ -21,7 +21,7 @@ Workload make_unique_ids(const WorkloadOptions&) {
 
 using Ops = std::vector<const Op*>;
 
-/// Maelstrom's order of ids, in which 1 and 1.0 are equal. Throws NotComparable.
+/// Maelstrom's order of ids, in which 1 and 1.0 are equal. Throws CheckerError.
 struct IdOrder {
   bool operator()(const Json& a, const Json& b) const { return compare_values(a, b) < 0; }
 };
@@ -30,7 +30,7 @@ struct IdOrder {
 using Duplicates = std::map<Json, Ops, IdOrder>;
 
 /// Returns [least, greatest]. As in Maelstrom's checker, each id must be comparable with the two,
-/// even if it is one of them. Throws NotComparable.
+/// even if it is one of them. Throws CheckerError.
 Json range_of(const Ops& generated) {
   Json least;
   Json greatest;
@@ -81,7 +81,7 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
 
   CheckResult result;
   result.figures = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
-  if (const std::size_t null = numbers.find(nullptr); null != Interner::none)
+  if (const std::size_t null = numbers.number(nullptr); null < ops_by_id.size())
     result.add_strict_only("null-id",
                            client_of(*ops_by_id[null][0]) + " got null, which is not an id.");
   std::erase_if(ops_by_id, [](const Ops& ops) { return ops.size() < 2; });
@@ -92,9 +92,9 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
     result.figures["duplicated-count"] = duplicates.size();
     result.figures["duplicated"] = most_frequent(duplicates);
     for (const auto& [id, ops] : duplicates) explain_duplicate(id, ops, result);
-  } catch (const NotComparable& error) {
+  } catch (const CheckerError& error) {
     for (const Ops& ops : ops_by_id) explain_duplicate(ops[0]->value, ops, result);
-    result.set_unknown("not-comparable", std::string(error.what()) + ", so the ids have no range.");
+    result.set_unknown(error.code, error.sentence + ", so the ids have no range.");
   }
   return result;
 }

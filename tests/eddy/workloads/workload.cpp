@@ -108,20 +108,23 @@ CheckResult check(const std::string& workload, const History& history,
                   const CheckOptions& options) {
   const WorkloadKind& kind = workload_kind(workload);
   const std::vector<OpPair> completed = completed_ops(history);  // throws for an invalid history
+  CheckResult result;
   try {
-    CheckResult result = kind.check(history, options);
-    for (const auto& [request, reply] : completed)
-      if (const std::string text = mismatch(request, reply); !text.empty())
-        result.add_strict_only(mismatched_reply, client_of(reply) + text);
-    return result;
+    result = kind.check(history, options);
+  } catch (const CheckerError& error) {
+    result.set_unknown(error.code, error.sentence + ". Maelstrom's checker fails on that.");
   } catch (const HistoryError&) {
     throw;
   } catch (const Interrupted&) {
     throw;
   } catch (const std::exception& error) {
-    return unknown_result("checker-failed",
-                          fmt::format("the checker of {} failed: {}", kind.name, error.what()));
+    result.set_unknown("checker-failed",
+                       Sentence("the checker of {} failed: {}", kind.name, error.what()));
   }
+  for (const auto& [request, reply] : completed)
+    if (const std::string text = mismatch(request, reply); !text.empty())
+      result.add_strict_only(mismatched_reply, client_of(reply) + text);
+  return result;
 }
 
 }  // namespace eddy

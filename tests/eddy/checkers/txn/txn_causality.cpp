@@ -170,19 +170,19 @@ class CausalityChecker {
     for (const Constraint& constraint : constraints_)
       order_.add_edge(writer_[at(constraint.earlier)], writer_[at(constraint.version)],
                       EdgeType::ww);
-    const std::vector<int> components = strong_components(order_, {});
-    const auto component = [&](int txn) { return components[at(PathState{txn}.id())]; };
+    const std::vector<int> component = strong_components(order_, {});
     std::set<int> reported;
     for (const Constraint& constraint : constraints_) {
-      const int group = component(writer_[at(constraint.version)]);
-      if (component(writer_[at(constraint.earlier)]) == group && reported.insert(group).second)
+      const int group = component[at(writer_[at(constraint.version)])];
+      if (component[at(writer_[at(constraint.earlier)])] == group && reported.insert(group).second)
         report(constraint);
     }
     for (int reader = 0; reader < order_.node_count(); ++reader) {
       for (const int version : versions_read(reader)) {
         const int writer = writer_[at(version)];
         if (writer == no_txn || writer == reader || txn_of(writer).ok()) continue;
-        if (component(writer) == component(reader) && reported.insert(component(reader)).second)
+        if (component[at(writer)] == component[at(reader)] &&
+            reported.insert(component[at(reader)]).second)
           report_read_of_effect(reader, version);
       }
     }

@@ -9,7 +9,43 @@
 namespace eddy {
 namespace {
 
-/// Tarjan's algorithm. It has its own stack, as recursion would be as deep as a history is long.
+/// A node, and whether it was reached by an rw edge. So a path without two rw edges in a row is an
+/// ordinary path over states. Only Phenomenon::nonadjacent needs `after_rw`.
+struct PathState {
+  int node = 0;
+  bool after_rw = false;
+
+  int id() const { return 2 * node + (after_rw ? 1 : 0); }
+  static PathState of(int id) { return {id / 2, id % 2 == 1}; }
+};
+
+/// Whether a path of the level may leave the state by an edge of this type.
+bool allows(Level level, PathState state, EdgeType type) {
+  switch (type) {
+    case EdgeType::ww:
+    case EdgeType::through:
+      return true;
+    case EdgeType::wr:
+      return level.phenomenon >= Phenomenon::g1c;
+    case EdgeType::rw:
+      return level.phenomenon == Phenomenon::g2 ||
+             (level.phenomenon == Phenomenon::nonadjacent && !state.after_rw);
+    case EdgeType::process:
+      return level.order == Order::process;
+    case EdgeType::realtime:
+      return level.order == Order::realtime;
+  }
+  return false;
+}
+
+/// The state that a path of the level reaches by the edge.
+PathState step(Level level, const Digraph::Edge& edge) {
+  const bool is_rw = edge.type == EdgeType::rw || edge.type == EdgeType::through;
+  return {edge.to, is_rw && level.phenomenon == Phenomenon::nonadjacent};
+}
+
+/// Tarjan's algorithm, over states. It has its own stack, as recursion would be as deep as a
+/// history is long.
 class Tarjan {
  public:
   Tarjan(const Digraph& graph, Level level)
@@ -169,8 +205,7 @@ class GraphBuilder {
     }
   }
 
-  /// Each ok transaction precedes those that begin after its end, by way of a chain of helper
-  /// nodes, one for each end.
+  /// Each ok transaction precedes those that begin after its end.
   void add_realtime() {
     std::vector<std::pair<const Op*, int>> events;
     for (int txn = 0; txn < graph_.txn_count; ++txn) {
@@ -179,19 +214,11 @@ class GraphBuilder {
       if (each.ok()) events.emplace_back(each.completion, txn);
     }
     std::ranges::sort(events);  // the ops are in one vector, in order
-    int last_end = -1;
-    for (const auto& [op, txn] : events) {
-      if (op->type != OpType::invoke) {
-        const int end = graph_.digraph.add_node();
-        graph_.digraph.add_edge(txn, end, EdgeType::realtime);
-        if (last_end >= 0) graph_.digraph.add_edge(last_end, end, EdgeType::realtime);
-        last_end = end;
-      } else if (last_end >= 0) {
-        graph_.has_realtime_edges = true;  // even if the transaction does not count, as in Elle
-        if (history_.counts(history_.txns[at(txn)]))
-          graph_.digraph.add_edge(last_end, txn, EdgeType::realtime);
-      }
-    }
+    for (const auto& [op, txn] : events)
+      if (op->type == OpType::invoke)
+        graph_.begin_txn(txn, history_.is_in_graph(history_.txns[at(txn)]));
+      else
+        graph_.end_txn(txn);
   }
 
   const TxnHistory& history_;
@@ -284,31 +311,25 @@ std::map<int, std::vector<int>> new_groups(const TxnGraph& graph, const std::vec
 
 }  // namespace
 
-bool allows(Level level, PathState state, EdgeType type) {
-  switch (type) {
-    case EdgeType::ww:
-    case EdgeType::through:
-      return true;
-    case EdgeType::wr:
-      return level.phenomenon >= Phenomenon::g1c;
-    case EdgeType::rw:
-      return level.phenomenon == Phenomenon::g2 ||
-             (level.phenomenon == Phenomenon::nonadjacent && !state.after_rw);
-    case EdgeType::process:
-      return level.order == Order::process;
-    case EdgeType::realtime:
-      return level.order == Order::realtime;
-  }
-  return false;
-}
-
-PathState step(Level level, const Digraph::Edge& edge) {
-  const bool is_rw = edge.type == EdgeType::rw || edge.type == EdgeType::through;
-  return {edge.to, is_rw && level.phenomenon == Phenomenon::nonadjacent};
-}
-
 std::vector<int> strong_components(const Digraph& graph, Level level) {
-  return Tarjan(graph, level).run();
+  const std::vector<int> of_states = Tarjan(graph, level).run();
+  std::vector<int> of_nodes;
+  for (int node = 0; node < graph.node_count(); ++node)
+    of_nodes.push_back(of_states[at(PathState{node}.id())]);
+  return of_nodes;
+}
+
+void TxnGraph::begin_txn(int txn, bool is_in_graph) {
+  if (last_end < 0) return;
+  has_realtime_edges = true;  // even if the transaction is not in the graph, as in Elle
+  if (is_in_graph) digraph.add_edge(last_end, txn, EdgeType::realtime);
+}
+
+void TxnGraph::end_txn(int txn) {
+  const int end = digraph.add_node();
+  digraph.add_edge(txn, end, EdgeType::realtime);
+  if (last_end >= 0) digraph.add_edge(last_end, end, EdgeType::realtime);
+  last_end = end;
 }
 
 VersionOrder index_accesses(const TxnHistory& history) {
@@ -317,7 +338,7 @@ VersionOrder index_accesses(const TxnHistory& history) {
     vectors->resize(history.versions.size());
   for (std::size_t i = 0; i < history.txns.size(); ++i) {
     const Txn& txn = history.txns[i];
-    if (!history.counts(txn)) continue;
+    if (!history.is_in_graph(txn)) continue;
     for (const int version : txn.reads) order.readers[at(version)].push_back(static_cast<int>(i));
     for (const int version : txn.writes) order.writers[at(version)].push_back(static_cast<int>(i));
   }
@@ -331,14 +352,13 @@ TxnGraph build_txn_graph(const TxnHistory& history, const VersionOrder& order) {
 std::vector<Cycle> find_cycles(const TxnGraph& graph, const std::vector<Level>& levels) {
   std::vector<Cycle> cycles;
   for (const Level level : levels) {
-    const std::vector<int> component = strong_components(graph.digraph, level);
+    const std::vector<int> component = Tarjan(graph.digraph, level).run();
     for (const auto& [group, txns] : new_groups(graph, component, cycles, level))
       cycles.push_back({level, short_cycle(graph, level, component, txns)});
   }
   for (const Level level : levels) {
     if (level.phenomenon != Phenomenon::g1c || graph.self_readers.empty()) continue;
-    const std::vector<int> component =
-        strong_components(graph.digraph, {Phenomenon::g2, level.order});
+    const std::vector<int> component = Tarjan(graph.digraph, {Phenomenon::g2, level.order}).run();
     auto groups = new_groups(graph, component, cycles, level);
     for (const int txn : graph.self_readers)
       if (groups.erase(component[at(PathState{txn}.id())]) > 0)

@@ -66,31 +66,15 @@ class Digraph {
   std::vector<std::vector<Edge>> edges_;
 };
 
-/// A node, and whether it was reached by an rw edge. So a path without two rw edges in a row is an
-/// ordinary path over states. Only Phenomenon::nonadjacent needs `after_rw`.
-struct PathState {
-  int node = 0;
-  bool after_rw = false;
-
-  int id() const { return 2 * node + (after_rw ? 1 : 0); }
-  static PathState of(int id) { return {id / 2, id % 2 == 1}; }
-};
-
-/// Whether a path of the level may leave the state by an edge of this type.
-bool allows(Level level, PathState state, EdgeType type);
-
-/// The state that a path of the level reaches by the edge.
-PathState step(Level level, const Digraph::Edge& edge);
-
-/// The strongly connected component of each state, by PathState::id(), if only paths of the level
-/// count. Linear in nodes and edges (Tarjan 1972).
+/// An id of the strongly connected component of each node, if only paths of the level count. Linear
+/// in nodes and edges (Tarjan 1972).
 std::vector<int> strong_components(const Digraph& graph, Level level);
 
 /// The transactions that accessed each version, and the versions that follow it. Indexed by
 /// version.
 struct VersionOrder {
-  std::vector<std::vector<int>> readers;  ///< transactions that count
-  std::vector<std::vector<int>> writers;  ///< transactions that count
+  std::vector<std::vector<int>> readers;  ///< transactions in the graph
+  std::vector<std::vector<int>> writers;  ///< transactions in the graph
   /// The versions that are known to come directly after it. The workload's checker adds them.
   std::vector<std::vector<int>> next;
   /// Groups of versions that follow each other in a cycle, so that their order is unknown.
@@ -111,8 +95,13 @@ struct TxnGraph {
   bool has_realtime_edges = false;
   /// Transactions on registers that read what they themselves wrote later.
   std::vector<int> self_readers;
+  int last_end = -1;  ///< the helper node of the last end_txn()
 
   bool is_txn(int node) const { return node < txn_count; }
+  /// To be called in the order of time. A transaction precedes all that begin after its end, by way
+  /// of a chain of helper nodes, one for each end.
+  void begin_txn(int txn, bool is_in_graph = true);
+  void end_txn(int txn);
 };
 
 TxnGraph build_txn_graph(const TxnHistory& history, const VersionOrder& order);

@@ -65,7 +65,7 @@ struct TxnHistory {
 
   /// Whether the transaction takes part in the dependency graph. In Elle, one with an unknown
   /// outcome does so only for lists.
-  bool counts(const Txn& txn) const {
+  bool is_in_graph(const Txn& txn) const {
     return txn.ok() || (has_lists && txn.completion != nullptr && !txn.failed());
   }
 

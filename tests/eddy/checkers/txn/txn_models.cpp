@@ -88,7 +88,7 @@ std::string why_unsupported(const std::string& name) {
       "monotonic-writes",  "read-your-writes"};
   const std::string start = fmt::format("the consistency model '{}' is not supported: ", name);
   if (between_others.count(name) > 0)
-    return start + "it lies between read-committed and serializable, which are";
+    return start + "it lies between read-committed and serializable, so use one of those";
   if (never_broken.count(name) > 0)
     return start + "Elle finds nothing against it in any history of transactions";
   return "";

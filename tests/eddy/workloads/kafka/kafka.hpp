@@ -59,7 +59,7 @@ struct KafkaLog {
   std::deque<KafkaMessage> messages = {};   ///< in the order in which the history mentions them
   std::map<std::int64_t, Slot> slots = {};  ///< by offset
 
-  std::string name() const;  ///< "key 3"
+  std::string name() const { return "key " + abbreviate(key); }
 };
 
 /// A message as an operation sent or polled it.
@@ -81,7 +81,9 @@ struct KafkaOp {
   bool ok() const { return completion->type == OpType::ok; }
   bool failed() const { return completion->type == OpType::fail; }
   bool is_assign() const { return completion->f == "assign"; }
-  bool is_access() const;  ///< a send, a poll or a transaction
+  bool is_access() const {
+    return completion->f == "send" || completion->f == "poll" || completion->f == "txn";
+  }
   Sentence client() const { return client_of(*completion); }
 };
 

@@ -131,14 +131,6 @@ Json KafkaMessage::values() const {
   return {{"key", log->key}, {"value", value}};
 }
 
-std::string KafkaLog::name() const {
-  return "key " + abbreviate(key);
-}
-
-bool KafkaOp::is_access() const {
-  return completion->f == "send" || completion->f == "poll" || completion->f == "txn";
-}
-
 KafkaHistory read_kafka_history(const History& history) {
   KafkaHistory result = KafkaReader().read(history);
   note_messages(result);

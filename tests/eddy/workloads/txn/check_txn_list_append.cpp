@@ -13,44 +13,39 @@ namespace {
 
 using List = std::vector<int>;  ///< elements, as versions
 
-/// Reads micro-operations. Like all of this checker, it throws CheckerError where Elle throws.
-class AppendReader {
- public:
-  MicroOp operator()(const Op& op, const Json& json, TxnHistory& history) {
-    const Json& key = json[1];
-    const Json& value = json.size() > 2 ? json[2] : null_;
-    if (json[0] == "append") {
-      const int element = history.version(key, value);
-      if (op.type == OpType::invoke && !appended_.insert(element).second)
-        throw CheckerError("duplicate-appends",
-                           Sentence("{} appended {} to key {}, which another append had already "
-                                    "done: elements must be unique",
-                                    client_of(op), quote(value), quote(key)));
-      return {.is_write = true, .version = element};
-    }
-    if (json[0] != "r")
-      throw CheckerError(
-          "unexpected-micro-op",
-          Sentence("{} executed {}, which is neither r nor append", client_of(op), quote(json)));
-    if (!value.is_null() && !value.is_array())
-      throw CheckerError("not-a-list", Sentence("{} read {} from key {}, which is not a list",
-                                                client_of(op), quote(value), quote(key)));
-    MicroOp read = {.is_null = value.is_null(), .version = history.version(key, nullptr)};
-    for (const Json& element : value) read.elements.push_back(history.version(key, element));
-    if (!read.elements.empty()) read.version = read.elements.back();
-    return read;
+/// Like all of this checker, it throws CheckerError where Elle throws. `appended` collects the
+/// elements of all invocations.
+MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, TxnHistory& history) {
+  static const Json null;
+  const Json& key = json[1];
+  const Json& value = json.size() > 2 ? json[2] : null;
+  if (json[0] == "append") {
+    const int element = history.version(key, value);
+    if (op.type == OpType::invoke && !appended.insert(element).second)
+      throw CheckerError("duplicate-appends",
+                         Sentence("{} appended {} to key {}, which another append had already "
+                                  "done: elements must be unique",
+                                  client_of(op), quote(value), quote(key)));
+    return {.is_write = true, .version = element};
   }
-
- private:
-  const Json null_;
-  std::set<int> appended_;  ///< elements
-};
+  if (json[0] != "r")
+    throw CheckerError(
+        "unexpected-micro-op",
+        Sentence("{} executed {}, which is neither r nor append", client_of(op), quote(json)));
+  if (!value.is_null() && !value.is_array())
+    throw CheckerError("not-a-list", Sentence("{} read {} from key {}, which is not a list",
+                                              client_of(op), quote(value), quote(key)));
+  MicroOp read = {.is_null = value.is_null(), .version = history.version(key, nullptr)};
+  for (const Json& element : value) read.elements.push_back(history.version(key, element));
+  if (!read.elements.empty()) read.version = read.elements.back();
+  return read;
+}
 
 TxnHistory read_append_txns(const History& history) {
   for (const Op& op : history)
     if (op.type == OpType::ok && op.value.is_null())
       throw CheckerError("null-txn", client_of(op) + " got null instead of a transaction");
-  TxnHistory result = read_txns(history, true, AppendReader());
+  TxnHistory result = read_txns(history, true, std::bind_front(read_list_op, std::set<int>()));
   for (Txn& txn : result.txns) {
     std::set<int> reads;
     for (const MicroOp& micro_op : txn.completed) {
@@ -112,12 +107,12 @@ class ListChecker {
   }
 
  private:
-  /// Calls f(txn, read) for the reads of all transactions that count.
+  /// Calls f(txn, read) for the reads of all transactions in the graph.
   template <class F>
   void each_read(const F& f) const {
     for (const Txn& txn : history_.txns)
       for (const MicroOp& micro_op : txn.completed)
-        if (history_.counts(txn) && !micro_op.is_write) f(txn, micro_op);
+        if (history_.is_in_graph(txn) && !micro_op.is_write) f(txn, micro_op);
   }
 
   Json json(const List& list) const {
@@ -228,17 +223,15 @@ class ListChecker {
                                           : list.size() >= expected.end.size() &&
                                                 std::equal(expected.end.rbegin(),
                                                            expected.end.rend(), list.rbegin());
-      if (!fits) return report_internal(txn, micro_op, expected.end, expected.is_whole);
+      if (!fits)
+        return verdict_.add(
+            "internal",
+            Sentence("{}, but after its own reads and appends the list should {} {}.",
+                     read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
+                     quote(json(expected.end))),
+            {{"key", history_.key_of(micro_op.version)}});
       expected = {list, !micro_op.is_null, micro_op.is_null};
     }
-  }
-
-  void report_internal(const Txn& txn, const MicroOp& read, const List& expected, bool is_whole) {
-    verdict_.add(
-        "internal",
-        Sentence("{}, but after its own reads and appends the list should {} {}.",
-                 read_text(txn, read), is_whole ? "be" : "end with", quote(json(expected))),
-        {{"key", history_.key_of(read.version)}});
   }
 
   /// Strict-only: a list lacks what the process had read or appended in an earlier
@@ -278,16 +271,10 @@ class ListChecker {
 
 CheckResult check_txn_list_append(const History& history, const CheckOptions& options) {
   TxnVerdict verdict(options);
-  try {
-    const TxnHistory txns = read_append_txns(history);
-    ListChecker checker(txns, verdict);
-    checker.find_anomalies();
-    return check_txns(txns, checker.order_versions(), verdict);
-  } catch (const CheckerError& error) {
-    return unknown_result(error.code, error.sentence + ".");
-  } catch (const NotComparable& error) {
-    return unknown_result("not-comparable", Sentence("Repeated elements: {}.", error.what()));
-  }
+  const TxnHistory txns = read_append_txns(history);
+  ListChecker checker(txns, verdict);
+  checker.find_anomalies();
+  return check_txns(txns, checker.order_versions(), verdict);
 }
 
 }  // namespace eddy

@@ -60,11 +60,13 @@ std::vector<std::vector<int>> cyclic_versions(const VersionOrder& order) {
   for (int version = 0; version < graph.node_count(); ++version)
     for (const int next : order.next[at(version)]) graph.add_edge(version, next, EdgeType::ww);
   const std::vector<int> component = strong_components(graph, {});
-  std::vector<std::vector<int>> members(component.size());
+  std::map<int, std::vector<int>> members;  // by component
   for (int version = 0; version < graph.node_count(); ++version)
-    members[at(component[at(PathState{version}.id())])].push_back(version);
-  std::erase_if(members, [](const std::vector<int>& versions) { return versions.size() < 2; });
-  return members;
+    members[component[at(version)]].push_back(version);
+  std::vector<std::vector<int>> groups;
+  for (const auto& [number, versions] : members)
+    if (versions.size() > 1) groups.push_back(versions);
+  return groups;
 }
 
 void add_initial_versions(const TxnHistory& history, VersionOrder& order) {
@@ -221,13 +223,12 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
   const VersionOrder order = order_register_versions(txns);
   for (int version = 0; version < static_cast<int>(txns.versions.size()); ++version)
     if (order.writers[at(version)].size() > 1 && !order.readers[at(version)].empty())
-      return unknown_result(
+      throw CheckerError(
           "written-by-more-than-one-op",
-          Sentence(
-              "several transactions wrote {} to key {}, so it is unclear whose write was read.",
-              quote(txns.value_of(version)), quote(txns.key_of(version))));
+          Sentence("several transactions wrote {} to key {}, so it is unclear whose write was read",
+                   quote(txns.value_of(version)), quote(txns.key_of(version))));
   if (has_mixed_key_types(txns))
-    return unknown_result("mixed-key-types", "all keys of a history must have the same JSON type.");
+    throw CheckerError("mixed-key-types", "the keys of the history have different JSON types");
 
   for (const Txn& txn : txns.txns)
     if (txn.ok()) find_internal(txns, txn, verdict);

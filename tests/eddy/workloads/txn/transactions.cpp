@@ -13,6 +13,20 @@
 namespace eddy {
 namespace {
 
+bool is_register_op(const Json& json) {
+  return json.is_array() && json.size() == 3 && (json[0] == "r" || json[0] == "w");
+}
+
+bool is_list_op(const Json& json) {
+  if (!json.is_array() || json.size() != 3) return false;
+  return json[0] == "append" || (json[0] == "r" && shape::list.matches(json[2]));
+}
+
+constexpr Shape register_ops = {R"(a list of ["r" or "w", key, value])",
+                                is_list_of<is_register_op>};
+constexpr Shape list_ops = {R"(a list of ["append", key, element] and ["r", key, list])",
+                            is_list_of<is_list_op>};
+
 /// Sends a transaction, and records the one that the node returns.
 Client txn_client(const Shape& completed) {
   return [&completed](const Invocation& invocation, ClientPort& port, Done done) {
@@ -67,7 +81,7 @@ std::vector<Json> read_all_keys(const History& history) {
 
 WorkloadKind txn_rw_register_kind() {
   return {.name = "txn-rw-register",
-          .make = [](const auto& o) { return make_txns(o, "w", shape::completed_operations); },
+          .make = [](const auto& o) { return make_txns(o, "w", register_ops); },
           .check = check_txn_rw_register,
           .recognizes = [](const Op& op) { return is_txn(op, "w"); },
           .has_transactions = true,
@@ -78,7 +92,7 @@ WorkloadKind txn_rw_register_kind() {
 
 WorkloadKind txn_list_append_kind() {
   return {.name = "txn-list-append",
-          .make = [](const auto& o) { return make_txns(o, "append", shape::completed_appends); },
+          .make = [](const auto& o) { return make_txns(o, "append", list_ops); },
           .check = check_txn_list_append,
           .recognizes = [](const Op& op) { return is_txn(op, "append"); },
           .has_transactions = true,
