@@ -12,10 +12,10 @@ export PARALLEL_SHELL=bash  # or it runs nothing where SHELL is not set
 seq 1 100 "$2" | { parallel --jobs 1 --sshlogin "$1" --workdir "$PWD" --quote \
   "${EDDY:-build/eddy}" test --simulate --keep-going --seeds 100 --seed '{}' "${@:3}" || true; } | awk -v asked="$2" '
   / seeds passed, / { passed += $1; failed += $4; next }
-  / count as neither: / { neither += $1 }
+  / were inconclusive: / { inconclusive += $1 }
   { print }
   END {
     print passed + 0 " seeds passed, " failed + 0 " failed"
-    if (passed + failed + neither < asked) { print "sweep: not all seeds were run" > "/dev/stderr"; exit 255 }
+    if (passed + failed + inconclusive < asked) { print "sweep: not all seeds were run" > "/dev/stderr"; exit 255 }
     exit failed > 0
   }'

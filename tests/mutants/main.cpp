@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "tests/eddy/explore/explorer.hpp"
-#include "tests/eddy/history/sentence.hpp"
+#include "tests/eddy/history/history.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/mutants/catalogue.hpp"
 

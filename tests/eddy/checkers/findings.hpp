@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/eddy/history/sentence.hpp"
+#include "tests/eddy/history/history.hpp"
 #include "tests/eddy/json.hpp"
 
 namespace eddy {

@@ -1,7 +1,5 @@
 #include "tests/eddy/checkers/values.hpp"
 
-#include <fmt/format.h>
-
 #include <utility>
 
 #include "tests/eddy/json.hpp"

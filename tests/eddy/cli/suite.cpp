@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
+#include <cctype>
 #include <iostream>
 #include <map>
 #include <set>
@@ -67,14 +67,13 @@ Part read_part(const std::string& line) {
     is_well_formed = is_well_formed && words >> limit;
     part.limits.emplace_back(figure, limit);
   }
-  constexpr const char* name_characters =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
-  if (part.name.starts_with('.') ||
-      part.name.find_first_not_of(name_characters) != std::string::npos)
-    throw std::invalid_argument(
-        "a part's name is also that of its folder, so it has only letters, "
-        "digits, '_', '-' and '.': " +
-        line);
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) || c == '_' || c == '-' || c == '.';
+  };
+  require(!part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
+          "a part's name is also that of its folder, so it has only letters, digits, '_', '-' and "
+          "'.': " +
+              line);
   require(is_well_formed, "not 'name | -w workload ... | figure<limit': " + line);
   row_of(Json::object(), part.limits);  // throws for a figure that does not exist
   return part;
@@ -90,8 +89,8 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
   for (std::string line; std::getline(table, line);) {
     if (trimmed(line).empty() || line[0] == '#') continue;
     Part part = read_part(line);
-    if (contains(part.options, "--seeds"))
-      throw std::invalid_argument("a part is a single test, without --seeds: " + line);
+    require(!contains(part.options, "--seeds"),
+            "a part is a single test, without --seeds: " + line);
     const std::string group = part.name.substr(0, part.name.find('-'));  // 6b of 6b-partition
     known.insert({part.name, group});
     if (!only.empty() && !contains(only, part.name) && !contains(only, group)) continue;
@@ -104,12 +103,12 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
       part.options += " --time-limit 5 --nemesis-interval 1";  // the last one counts
     part.options += node_arguments;
     require(names.insert(part.name).second, "two parts are named " + part.name);
-    if (!contains(part.options, "--bin") && !fs::is_directory(options.bin_dir))
-      throw std::invalid_argument("--bin-dir is missing: the folder with your programs");
+    require(contains(part.options, "--bin") || fs::is_directory(options.bin_dir),
+            "--bin-dir is missing: the folder with your programs");
     parts.push_back(part);
   }
   for (const std::string& word : only) require(known.contains(word), "no such part: " + word);
-  if (names.empty()) throw std::invalid_argument(options.table + " has no tests");
+  require(!names.empty(), options.table + " has no tests");
   return parts;
 }
 
@@ -178,12 +177,10 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& fol
   return row;
 }
 
-Json row_without_results(const char* verdict, const std::string& why) {
-  return {{"verdict", verdict}, {"why", why}, {"figures", Json::array()}};
-}
-
-Json description_of(const Part& part) {
-  return {{"name", part.name}, {"title", part.title}, {"options", part.options}};
+/// The part's row of the table, without results.
+Json empty_row(const Part& part) {
+  return {{"name", part.name},    {"title", part.title}, {"options", part.options},
+          {"verdict", "not run"}, {"why", ""},           {"figures", Json::array()}};
 }
 
 void print(const Json& row) {
@@ -218,8 +215,9 @@ void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, cons
     };
     const auto keep = [&](std::uint64_t job, const JobResult& result) {
       const std::size_t i = indices[job];
-      Json row = result.value;
-      if (!result.error.empty()) row = row_without_results("failed", result.error);
+      Json row = empty_row(parts[i]);
+      row.update(result.error.empty() ? result.value
+                                      : Json{{"verdict", "failed"}, {"why", result.error}});
       if (row["verdict"] != "valid" && row.value("was-late", false) && repeated.insert(i).second) {
         rounds.push_back({i});
         return true;
@@ -227,7 +225,6 @@ void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, cons
       if (repeated.contains(i))
         row["why"] =
             "(second run: the machine was busy in the first) " + row["why"].get<std::string>();
-      row.update(description_of(parts[i]));
       rows[i] = row;
       progress.clear();
       if (!options.json) print(row);
@@ -250,10 +247,7 @@ int run(const SuiteOptions& options) {
   Store store(options.store, "suite");
   for (const std::string& failure : store.failures()) throw std::runtime_error(failure);
   std::vector<Json> rows;
-  for (const Part& part : parts) {
-    rows.push_back(row_without_results("not run", ""));
-    rows.back().update(description_of(part));
-  }
+  for (const Part& part : parts) rows.push_back(empty_row(part));
   catch_interrupts();
   try {
     run_parts(parts, options, fs::canonical(store.folder()), rows);
@@ -293,10 +287,9 @@ int suite_command(const Arguments& line) {
               store_option(options.store)},
              &options.table);
   for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
-    if (!path.empty() && path != solutions_folder() && !fs::exists(path))
-      throw std::invalid_argument("there is no " + path);
-  if (options.simulate && !options.maelstrom.empty())
-    throw std::invalid_argument("--simulate and --maelstrom exclude each other");
+    require(path.empty() || path == solutions_folder() || fs::exists(path), "there is no " + path);
+  require(!options.simulate || options.maelstrom.empty(),
+          "--simulate and --maelstrom exclude each other");
   if (!options.maelstrom.empty()) {  // its script looks for files beside itself
     const fs::path program = fs::canonical(options.maelstrom);
     options.maelstrom = fs::is_directory(program) ? program / "maelstrom" : program;

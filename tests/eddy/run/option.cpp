@@ -5,10 +5,8 @@
 #include <algorithm>
 #include <numeric>
 #include <sstream>
-#include <stdexcept>
 #include <type_traits>
 
-#include "tests/eddy/history/sentence.hpp"
 #include "tests/text.hpp"
 
 namespace eddy {

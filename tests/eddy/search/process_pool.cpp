@@ -60,7 +60,7 @@ void write_line(int fd, const std::string& line) {
   _exit(0);  // without destructors: they belong to the parent
 }
 
-std::string death(int status) {
+std::string describe_exit(int status) {
   if (WIFEXITED(status))
     return fmt::format("the node's program ended the process with status {}", WEXITSTATUS(status));
   if (WTERMSIG(status) == SIGPROF) return "a node never returned from a handler";
@@ -123,7 +123,7 @@ class Pool {
     if (interrupted_ || worker.next >= count_) return true;
     start(worker.next + step_);
     ++results_;
-    return on_result_(worker.next, {nullptr, death(status)});
+    return on_result_(worker.next, {nullptr, describe_exit(status)});
   }
 
   void stop() {

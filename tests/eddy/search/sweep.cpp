@@ -15,7 +15,7 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
     one.seed += number;
     const Trial trial = run_trial(one);
     const Results& results = trial.results;
-    if (results.passed()) return {{"notes", trial.notes}};
+    if (results.passed()) return {{"notes", trial.node_notes}};
     if (results.is_inconclusive()) return "inconclusive";
     return {joined(results.anomalies(), ", ") + results.failure, why(results)};
   };
@@ -26,7 +26,7 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
     if (notes)
       ++result.passed;
     else if (job.value == "inconclusive")
-      result.without_verdict.push_back(seed);
+      result.inconclusive.push_back(seed);
     else if (job.error.empty())
       result.failed[seed] = {job.value[0], job.value[1]};
     else
@@ -39,9 +39,10 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
   } catch (const Interrupted&) {
     result.interrupted = true;
   }
-  auto& without = result.without_verdict;
-  if (test.strict ? 20 * without.size() > result.done() : !without.empty() && result.passed == 0) {
-    for (const std::uint64_t seed : std::exchange(without, {}))
+  auto& inconclusive = result.inconclusive;
+  if (test.strict ? 20 * inconclusive.size() > result.done()
+                  : !inconclusive.empty() && result.passed == 0) {
+    for (const std::uint64_t seed : std::exchange(inconclusive, {}))
       result.failed[seed] = {"inconclusive", "no operation of some kind succeeded."};
   }
   return result;

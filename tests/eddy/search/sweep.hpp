@@ -25,14 +25,14 @@ struct SweepResult {
   std::uint64_t passed = 0;
   std::map<std::uint64_t, Failure> failed;  ///< by seed
   /// Seeds with too little to judge (Results::is_inconclusive()).
-  std::vector<std::uint64_t> without_verdict;
+  std::vector<std::uint64_t> inconclusive;
   std::vector<std::string> notes;  ///< about the nodes, from the first passing seed that has any
   bool interrupted = false;        ///< by a signal, so some seeds are missing
 
-  std::uint64_t done() const { return passed + failed.size() + without_verdict.size(); }
+  std::uint64_t done() const { return passed + failed.size() + inconclusive.size(); }
 };
 
-/// Runs a simulated test with many seeds, in parallel. Seeds without a verdict count as failed if
+/// Runs a simulated test with many seeds, in parallel. Inconclusive seeds count as failed if
 /// there are too many of them: more than 5 % in a strict test, all in any other.
 SweepResult sweep(const TestOptions& test, const SweepOptions& options,
                   const std::function<void(const SweepResult&)>& on_progress);

@@ -41,7 +41,7 @@ struct Shrunk {
 Shrunk shrunk(const TestOptions& options) {
   const Trial before = run_trial(options);
   Shrunk result;
-  result.test = shrink(options, before, [](const ShrinkProgress&) {});
+  result.test = shrink(options, before, [](const std::string&) {});
   result.trial = run_trial(result.test);
   result.operations = operations_done(result.test, result.trial.history).size();
   INFO(summary(result.trial.results));
@@ -111,7 +111,7 @@ TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too")
 TEST_CASE("shrinking stops when it has done the allowed work") {
   const TestOptions options = failing("broadcast", "dropped-value");
   std::size_t trials = 0;
-  const auto count = [&](const ShrinkProgress& now) { trials = now.trials; };
+  const auto count = [&](const std::string&) { ++trials; };
   const TestOptions smallest = shrink(options, run_trial(options), count, 5000);
   CHECK((trials >= 1 && trials <= 5));
   CHECK(run_trial(smallest).results.verdict == Verdict::invalid);
@@ -126,7 +126,7 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   options.faults = {"partition"};
   std::size_t trials = 0;
   const TestOptions smallest =
-      shrink(options, run_trial(options), [&](const ShrinkProgress& now) { trials = now.trials; });
+      shrink(options, run_trial(options), [&](const std::string&) { ++trials; });
   CHECK(smallest.operations->size() == 1);
   CHECK(run_trial(smallest).results.explanations.at(0).kind == "lost");
   CHECK(trials <= 20);
@@ -136,8 +136,8 @@ TEST_CASE("an interrupt ends shrinking, and the smallest test so far stays") {
   const TestOptions options = failing("broadcast", "dropped-value");
   const Trial failed = run_trial(options);
   catch_interrupts();
-  const TestOptions smallest = shrink(options, failed, [](const ShrinkProgress& now) {
-    if (now.trials == 5) raise(SIGINT);
+  const TestOptions smallest = shrink(options, failed, [](const std::string& progress) {
+    if (contains(progress, "trial 5,")) raise(SIGINT);
   });
   CHECK(clear_interrupt());
   CHECK(operations_done(smallest, run_trial(smallest).history).size() <

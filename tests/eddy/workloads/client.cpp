@@ -1,8 +1,5 @@
 #include "tests/eddy/workloads/client.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
 #include <set>
 
 #include "tests/eddy/json.hpp"

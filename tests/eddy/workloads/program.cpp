@@ -18,11 +18,10 @@
 #include <stdexcept>
 #include <thread>
 
-#include "tests/eddy/history/sentence.hpp"
+#include "tests/eddy/history/history.hpp"
 #include "tests/eddy/time/scheduler.hpp"
 #include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/workload.hpp"
-#include "tests/platform.hpp"
 #include "tests/process.hpp"
 
 namespace eddy {

@@ -1,7 +1,5 @@
 // The workloads broadcast and g-set.
 
-#include <fmt/format.h>
-
 #include <set>
 #include <stdexcept>
 

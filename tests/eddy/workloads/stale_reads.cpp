@@ -1,16 +1,15 @@
 #include "tests/eddy/workloads/stale_reads.hpp"
 
 #include <algorithm>
-#include <utility>
+
+#include "tests/eddy/faults/nemesis.hpp"
 
 namespace eddy {
 namespace {
 
-using Links = std::set<std::pair<std::string, std::string>>;
-
 /// The nodes to which a path of working links leads.
 std::set<std::string> reachable(const std::string& start, const std::vector<std::string>& nodes,
-                                const Links& cut) {
+                                const Cut& cut) {
   std::set<std::string> reached = {start};
   for (std::vector<std::string> next = {start}; !next.empty();) {
     const std::string from = next.back();
@@ -25,9 +24,9 @@ std::set<std::string> reachable(const std::string& start, const std::vector<std:
 
 StaleReads::StaleReads(const History& history, const WorkloadOptions& options,
                        const StalenessBound& bound) {
-  const auto begin_span = [&](std::int64_t begin_ns, const Links& cut) {
+  const auto begin_span = [&](std::int64_t begin_ns, const Cut& cut) {
     const Time limit = cut.empty() ? bound.limit_without_partition : bound.limit;
-    Links unusable = cut;
+    Cut unusable = cut;
     if (!bound.one_way)
       for (const auto& [from, to] : cut) unusable.emplace(to, from);
     Span& span = spans_.emplace_back(Span{begin_ns, limit + 20 * options.latency, {}});
@@ -35,10 +34,9 @@ StaleReads::StaleReads(const History& history, const WorkloadOptions& options,
       span.reached[node] = reachable(node, options.nodes, unusable);
   };
   begin_span(INT64_MIN, {});
-  for (const Op& op : history) {
-    if (op.process != nemesis_process) continue;
-    if (op.f == "start-partition") begin_span(op.time_ns, op.value.at("cut").get<Links>());
-    if (op.f == "stop-partition") begin_span(op.time_ns, {});
+  for (const FaultSpan& partition : fault_spans(history)) {
+    begin_span(partition.began_ns, partition.value.at("cut").get<Cut>());
+    if (partition.has_ended()) begin_span(partition.ended_ns, {});
   }
 }
 

@@ -22,6 +22,7 @@ struct StalenessBound {
 /// Collects reads that missed something although the network could have delivered it long before.
 class StaleReads {
  public:
+  /// Partitions must be the only faults of the history.
   StaleReads(const History& history, const WorkloadOptions& options, const StalenessBound& bound);
 
   /// Whether the read (its invocation) should have shown what `node` had known since this time,
@@ -36,13 +37,11 @@ class StaleReads {
   CheckResult result() const;
 
  private:
-  using Nodes = std::set<std::string>;
-
   /// A time without changes to the links.
   struct Span {
     std::int64_t begin_ns;
     Time limit;
-    std::map<std::string, Nodes> reached;  ///< by node: where a path of working links leads
+    std::map<std::string, std::set<std::string>> reached;  ///< by node, over working links
   };
 
   const Span& span_at(std::int64_t time_ns) const;

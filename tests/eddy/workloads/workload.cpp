@@ -7,8 +7,7 @@
 #include <map>
 #include <stdexcept>
 
-#include "tests/eddy/checkers/findings.hpp"
-#include "tests/eddy/history/sentence.hpp"
+#include "tests/eddy/history/history.hpp"
 #include "tests/eddy/time/scheduler.hpp"
 
 namespace eddy {

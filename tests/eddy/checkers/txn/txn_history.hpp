@@ -62,6 +62,11 @@ struct TxnHistory {
   bool is_initial(int version) const { return versions[at(version)].value == null_; }
   const Json& key_of(int version) const { return keys.value(at(key_number(version))); }
   const Json& value_of(int version) const { return values.value(versions[at(version)].value); }
+  Json list_of(const std::vector<int>& some) const {
+    Json list = Json::array();
+    for (const int version : some) list.push_back(value_of(version));
+    return list;
+  }
 
   /// Whether the transaction takes part in the dependency graph. In Elle, one with an unknown
   /// outcome does so only for lists.

@@ -115,15 +115,9 @@ class ListChecker {
         if (history_.is_in_graph(txn) && !micro_op.is_write) f(txn, micro_op);
   }
 
-  Json json(const List& list) const {
-    Json values = Json::array();
-    for (const int element : list) values.push_back(history_.value_of(element));
-    return values;
-  }
-
   Sentence read_text(const Txn& txn, const MicroOp& read) const {
     return Sentence("{} read {} from key {}", client_of(*txn.invocation),
-                    read.is_null ? "null" : quote(json(read.elements)),
+                    read.is_null ? "null" : quote(history_.list_of(read.elements)),
                     quote(history_.key_of(read.version)));
   }
 
@@ -168,7 +162,7 @@ class ListChecker {
       if (!reported.insert(key).second) return;
       verdict_.add("incompatible-order",
                    Sentence("{}, which is not the beginning of {}, a list that was read as well.",
-                            read_text(txn, read), quote(json(longest))),
+                            read_text(txn, read), quote(history_.list_of(longest))),
                    {{"key", history_.key_of(read.version)}});
     });
   }
@@ -228,7 +222,7 @@ class ListChecker {
             "internal",
             Sentence("{}, but after its own reads and appends the list should {} {}.",
                      read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
-                     quote(json(expected.end))),
+                     quote(history_.list_of(expected.end))),
             {{"key", history_.key_of(micro_op.version)}});
       expected = {list, !micro_op.is_null, micro_op.is_null};
     }

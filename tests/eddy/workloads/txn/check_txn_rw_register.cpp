@@ -6,7 +6,6 @@
 
 #include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/txn/txn_anomalies.hpp"
-#include "tests/eddy/time/scheduler.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
 #include "tests/eddy/workloads/txn/transactions.hpp"
 
@@ -77,8 +76,7 @@ void add_initial_versions(const TxnHistory& history, VersionOrder& order) {
 
 void report_cyclic_versions(const TxnHistory& history, const std::vector<int>& versions,
                             TxnVerdict& verdict) {
-  Json values = Json::array();
-  for (const int version : versions) values.push_back(history.value_of(version));
+  const Json values = history.list_of(versions);
   const Json& key = history.key_of(versions.front());
   verdict.add("cyclic-versions",
               Sentence("key {} cannot have had the values {} in any order: each was read by a "
@@ -107,88 +105,69 @@ void find_internal(const TxnHistory& history, const Txn& txn, TxnVerdict& verdic
   }
 }
 
-/// Anomalies that Maelstrom does not report; TXN.md describes each.
-class StrictFinder {
- public:
-  StrictFinder(const TxnHistory& history, CheckResult& result)
-      : history_(history), result_(result), writers_(history.versions.size()) {}
+// Anomalies that Maelstrom does not report; TXN.md describes each. --------------------------------
 
-  void run() {
-    for (const Txn& txn : history_.txns) {
-      for (const MicroOp& write : txn.invoked) requested_.emplace(write.version, &txn);
-      for (const MicroOp& micro_op : txn.micro_ops())
-        if (micro_op.is_write) writers_[at(micro_op.version)].insert(&txn);
-    }
-    find_duplicate_writes();
-    for (const Txn& txn : history_.txns) {
-      if (!txn.ok()) continue;
-      find_unwritten_reads(txn);
-      find_forgotten_keys(txn);
-    }
+using Writers = std::vector<std::set<const Txn*>>;  ///< by version; in the order of the history
+
+void find_duplicate_writes(const TxnHistory& history, const Writers& writers, CheckResult& result) {
+  for (int version = 0; version < std::ssize(writers); ++version) {
+    const auto count = std::ranges::count(writers[at(version)], false, &Txn::failed);
+    if (count < 2) continue;
+    result.add_strict_only(
+        "duplicate-write",
+        Sentence("{} transactions wrote {} to key {}. The first was that of {}.", count,
+                 quote(history.value_of(version)), quote(history.key_of(version)),
+                 client_of(*(*writers[at(version)].begin())->invocation)),
+        values_of(history, version));
   }
+}
 
- private:
-  void find_duplicate_writes() {
-    for (int version = 0; version < static_cast<int>(writers_.size()); ++version) {
-      const auto& writers = writers_[at(version)];
-      const auto count =
-          std::ranges::count_if(writers, [](const Txn* txn) { return !txn->failed(); });
-      if (count < 2) continue;
-      result_.add_strict_only(
-          "duplicate-write",
-          Sentence("{} transactions wrote {} to key {}. The first was that of {}.", count,
-                   quote(history_.value_of(version)), quote(history_.key_of(version)),
-                   client_of(*(*writers.begin())->invocation)),
-          values_of(history_, version));
-    }
-  }
-
-  void find_unwritten_reads(const Txn& txn) {
+void find_unwritten_reads(const TxnHistory& history, const Writers& writers, CheckResult& result) {
+  std::map<int, const Txn*> requested;  // by version: the first that was to write it
+  for (const Txn& txn : history.txns)
+    for (const MicroOp& write : txn.invoked) requested.emplace(write.version, &txn);
+  for (const Txn& txn : history.txns) {
+    if (!txn.ok()) continue;
     std::set<int> written;
-    for (const MicroOp& micro_op : txn.completed) {
-      const int version = micro_op.version;
-      if (micro_op.is_write) written.insert(version);
-      if (micro_op.is_write || micro_op.is_null) continue;
-      const auto& writers = writers_[at(version)];
-      const bool is_own = writers.size() == 1 && *writers.begin() == &txn;
-      if (writers.empty()) {
+    for (const auto& [is_write, is_null, version, elements] : txn.completed) {
+      if (is_write) written.insert(version);
+      if (is_write || is_null) continue;
+      const std::set<const Txn*>& by = writers[at(version)];
+      if (by.empty()) {
         Sentence why = "nobody ever wrote.";
-        if (const auto requested = requested_.find(version); requested != requested_.end())
+        if (requested.contains(version))
           why = Sentence("no reply acknowledged: {} had requested to write it.",
-                         client_of(*requested->second->invocation));
-        result_.add_strict_only("garbage-read",
-                                Sentence("{}{}, which {}", read_sentence(history_, txn, version),
-                                         type_mismatch(history_.value_of(version)), why),
-                                values_of(history_, version));
-      } else if (is_own && written.count(version) == 0) {
-        result_.add_strict_only(
+                         client_of(*requested[version]->invocation));
+        result.add_strict_only("garbage-read",
+                               Sentence("{}{}, which {}", read_sentence(history, txn, version),
+                                        type_mismatch(history.value_of(version)), why),
+                               values_of(history, version));
+      } else if (by.size() == 1 && by.contains(&txn) && !written.contains(version)) {
+        result.add_strict_only(
             "future-read",
-            read_sentence(history_, txn, version) + ", which it wrote itself only later.",
-            values_of(history_, version));
+            read_sentence(history, txn, version) + ", which it wrote itself only later.",
+            values_of(history, version));
       }
     }
   }
+}
 
-  void find_forgotten_keys(const Txn& txn) {
-    std::set<int>& known = known_keys_[txn.invocation->process];
+void find_forgotten_keys(const TxnHistory& history, CheckResult& result) {
+  std::map<std::int64_t, std::set<int>> known_keys;  // by process: keys that had a value
+  for (const Txn& txn : history.txns) {
+    if (!txn.ok()) continue;
+    std::set<int>& known = known_keys[txn.invocation->process];
     for (const int read : txn.reads)
-      if (history_.is_initial(read) && known.count(history_.key_number(read)) > 0)
-        result_.add_strict_only(
+      if (history.is_initial(read) && known.contains(history.key_number(read)))
+        result.add_strict_only(
             "forgotten-key",
-            read_sentence(history_, txn, read) +
+            read_sentence(history, txn, read) +
                 ", though the process had already read or written a value there.",
-            {{"key", history_.key_of(read)}});
+            {{"key", history.key_of(read)}});
     for (const MicroOp& micro_op : txn.completed)
-      if (!history_.is_initial(micro_op.version))
-        known.insert(history_.key_number(micro_op.version));
+      if (!history.is_initial(micro_op.version)) known.insert(history.key_number(micro_op.version));
   }
-
-  const TxnHistory& history_;
-  CheckResult& result_;
-  std::vector<std::set<const Txn*>> writers_;  ///< by version; in the order of the history
-  std::map<int, const Txn*> requested_;        ///< by version: the first that was to write it
-  std::map<std::int64_t, std::set<int>> known_keys_;  ///< by process: keys that had a value
-};
+}
 
 bool has_mixed_key_types(const TxnHistory& history) {
   for (std::size_t i = 1; i < history.keys.size(); ++i) {
@@ -234,7 +213,13 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
     if (txn.ok()) find_internal(txns, txn, verdict);
   for (const std::vector<int>& versions : order.cyclic)
     report_cyclic_versions(txns, versions, verdict);
-  StrictFinder(txns, verdict.result).run();
+  Writers writers(txns.versions.size());
+  for (const Txn& txn : txns.txns)
+    for (const MicroOp& micro_op : txn.micro_ops())
+      if (micro_op.is_write) writers[at(micro_op.version)].insert(&txn);
+  find_duplicate_writes(txns, writers, verdict.result);
+  find_unwritten_reads(txns, writers, verdict.result);
+  find_forgotten_keys(txns, verdict.result);
   return check_txns(txns, order, verdict);
 }
 

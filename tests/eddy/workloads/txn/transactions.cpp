@@ -6,7 +6,6 @@
 
 #include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/key_pool.hpp"
-#include "tests/eddy/workloads/workload.hpp"
 
 // The workloads txn-rw-register and txn-list-append.
 
