@@ -61,11 +61,12 @@ Reason why_lacking(const MessageLog& log, const History& history, Time began, co
       for (const FaultSpan& fault : faults) {
         if (fault.effect_on(node).empty() || Time(fault.began_ns) <= had[node] - began) continue;
         const std::string when = in_seconds(fault.began_ns);
-        const bool lost_files = fault.kind->has(FaultKind::loses_unsynced);
+        const bool lost_files =
+            fault.kind->has(FaultKind::loses_unsynced) && !fault.value[node].empty();
         if (fault.kind->has(FaultKind::kills) && !lost_files)
           reasons.emplace(0, Reason{fmt::format("{} lost value {} when it was killed at {}.", node,
                                                 text, when)});
-        if (lost_files && !fault.value[node].empty())
+        if (lost_files)
           reasons.emplace(
               0, Reason{fmt::format("{} lost value {} in a power failure at {}. "
                                     "It had not synced {}.",

@@ -63,7 +63,8 @@ std::string parse_word(const Option& option, const std::string& text) {
 template <class T>
 void parse(const Option& option, const std::string& text, T& value) {
   if constexpr (std::is_same_v<T, bool>) {
-    value = text != "false";  // --strict=false
+    require(text.empty() || text == "true" || text == "false", "must be true or false");
+    value = text != "false";
   } else if constexpr (std::is_same_v<T, std::string>) {
     value = parse_word(option, text);
   } else if constexpr (std::is_same_v<T, Words>) {

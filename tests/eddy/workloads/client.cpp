@@ -7,12 +7,13 @@
 namespace eddy {
 namespace {
 
-/// The end of an operation whose request got this error. The history records the error as
-/// "net-timeout" or [name, text].
-Completion completion_of(const glomers::RpcError& error, OnError on_error, const Json& value) {
+/// The end of an operation whose request got an error or no reply. The history records that as
+/// [name, text] or "net-timeout".
+Completion completion_of(const RpcResult& result, OnError on_error, const Json& value) {
+  const glomers::RpcError& error = *result.error;
   const bool has_failed = on_error == OnError::always_fail ||
                           (on_error == OnError::fail_if_definite && error.definite());
-  const Json description = error.code == glomers::ErrorCode::timeout
+  const Json description = error.code == glomers::ErrorCode::timeout && !result.value
                                ? Json("net-timeout")
                                : Json::array({glomers::to_string(error.code), error.what()});
   return {has_failed ? OpType::fail : OpType::info, value, description};
@@ -47,7 +48,7 @@ void call(ClientPort& port, const Invocation& invocation, Request request, Done 
   port.rpc(std::move(body), [request = std::move(request), done = std::move(done),
                              on_reply = std::move(on_reply),
                              value = invocation.value](const RpcResult& result) {
-    if (!result.ok()) return done(completion_of(*result.error, request.on_error, value));
+    if (!result.ok()) return done(completion_of(result, request.on_error, value));
     const Json& reply = *result.value;
     if (const auto error = find_schema_error(reply, request.reply))
       return done({OpType::info, value, Json::array({malformed_reply, error->reason, error->got})});

@@ -41,7 +41,8 @@ class ClientPort {
  public:
   virtual ~ClientPort() = default;
 
-  /// Sends a request. Calls back once: with the reply's body, an error, or a timeout.
+  /// Sends a request. Calls back once: with the reply's body and its error, if any, or with a
+  /// timeout.
   virtual void rpc(Json body, std::function<void(const RpcResult&)> callback) = 0;
 };
 
