@@ -112,8 +112,8 @@ class Node {
   Time wall_clock() const { return now_ + options_.wall_clock_offset; }  ///< since 1970
   Random& random() { return random_; }
 
-  /// Keeps the application's object for as long as the node lives.
-  void keep(std::shared_ptr<void> application) { application_ = std::move(application); }
+  /// Keeps an object of the application for as long as the node lives.
+  void keep(std::shared_ptr<void> object) { kept_.push_back(std::move(object)); }
 
   // For the replication engine.
 
@@ -157,7 +157,8 @@ class Node {
     std::string dest;
     Json body;
     RpcCallback callback;
-    RetryPolicy policy;                   ///< with the number of attempts that are left
+    RetryPolicy policy;
+    int attempts = 0;                     ///< so far
     std::optional<Message> request = {};  ///< the one in whose handler rpc() was called
     TimerId timeout = {};
   };
@@ -180,7 +181,7 @@ class Node {
 
   Options options_;
   Random random_;
-  std::shared_ptr<void> application_;
+  std::vector<std::shared_ptr<void>> kept_;
   std::string id_;
   std::vector<std::string> ids_;
   std::size_t index_ = 0;
