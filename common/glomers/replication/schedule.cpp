@@ -15,11 +15,11 @@ Time from_us(std::int64_t us) {
 
 }  // namespace
 
-Schedule::Schedule(Node& node, Time latency_budget, bool needs_replies,
+Schedule::Schedule(Node& node, Time latency_budget, bool needs_prompt_acks,
                    std::function<void(NodeIndex, const Timing&)> send)
     : node_(node),
       latency_budget_(latency_budget),
-      needs_replies_(needs_replies),
+      needs_prompt_acks_(needs_prompt_acks),
       send_(std::move(send)),
       interval_(compute_interval()) {
   for (NodeIndex peer = 0; peer < node.ids().size(); ++peer)
@@ -59,7 +59,7 @@ Time Schedule::next_due() const {
   Time due = flush_due();
   for (const Link& link : links_) {
     due = std::min(due, link.reply_due);
-    due = std::min(due, std::max(suspected_from(link), link.contacted_at + retry_interval()));
+    due = std::min(due, std::max(suspect_deadline(link), link.contacted_at + retry_interval()));
   }
   return gossip_until_ > node_.now() ? std::min(due, next_gossip_) : due;
 }
@@ -134,7 +134,7 @@ Time Schedule::flush_due() const {
 
 void Schedule::flush() {
   last_flush_ = node_.now();
-  // An early flush of what is overdue does not shift the ticks.
+  // An early flush does not shift the ticks.
   if (tick_ + interval_ <= last_flush_) {
     tick_ = last_flush_;
     interval_ = compute_interval();
@@ -153,13 +153,13 @@ Time Schedule::next_tick(Time time) const {
 
 /// The time between ticks: the latency budget minus the network delay.
 Time Schedule::compute_interval() const {
-  // Entries wait for a tick, and the replies wait for the next.
-  const Time rest = needs_replies_ ? latency_budget_ * 2 / 5 : latency_budget_ - rtt_.rto();
+  // Entries wait for a tick, and prompt acknowledgements for the next; a fifth is the margin.
+  const Time rest = needs_prompt_acks_ ? latency_budget_ * 2 / 5 : latency_budget_ - rtt_.rto();
   return std::max({rest, rtt_.rto() / 4, Time(1ms)});
 }
 
 Time Schedule::reply_time() const {
-  return needs_replies_ ? interval_ : std::max(min_reply_time, latency_budget_);
+  return needs_prompt_acks_ ? interval_ : std::max(min_reply_time, latency_budget_);
 }
 
 Time Schedule::retry_interval() const {
@@ -167,7 +167,7 @@ Time Schedule::retry_interval() const {
 }
 
 /// The deadline after which a silent peer is suspected.
-Time Schedule::suspected_from(const Link& link) const {
+Time Schedule::suspect_deadline(const Link& link) const {
   if (link.in_flight.empty()) return Time::max();
   return from_us(link.in_flight.front()) + reply_time() + retry_interval();
 }

@@ -36,17 +36,17 @@ class RttEstimator {
   Time rttvar_ = 10ms;
 };
 
-/// The part of a batch that is about time. Times are in microseconds.
+/// The timing fields of a batch, in microseconds.
 struct Timing {
   static constexpr const char* type = "replicate";
 
   std::int64_t sent_at = 0;                  ///< by the sender's clock; grows with each batch
   std::optional<std::int64_t> echo;          ///< `sent_at` of the receiver's newest batch
-  std::optional<std::int64_t> echo_delay;    ///< the time since that came
+  std::optional<std::int64_t> echo_delay;    ///< time since that batch arrived
   std::optional<std::int64_t> reply_within;  ///< the sender expects a batch within this time
   std::optional<std::int64_t> waited;        ///< how long the oldest entry has waited at a leaf
   std::optional<std::int64_t> send_in;       ///< from the hub: when to send, to catch its next tick
-  std::optional<bool> gossip;                ///< a node does not reply to the sender
+  std::optional<bool> gossip;                ///< the sender suspects a peer
 
   static constexpr auto fields =
       std::tuple(field("sent_at", &Timing::sent_at), field("echo", &Timing::echo),
@@ -66,43 +66,43 @@ struct Timing {
 /// So all intervals grow with the round-trip time.
 class Schedule {
  public:
-  /// Entries reach all nodes within the budget; `needs_replies`: their replies come back, too. To
-  /// be constructed when the node knows its id.
-  Schedule(Node& node, Time latency_budget, bool needs_replies,
+  /// Entries reach all nodes within the budget; `needs_prompt_acks`: their acknowledgements do,
+  /// too. To be constructed when the node knows its id.
+  Schedule(Node& node, Time latency_budget, bool needs_prompt_acks,
            std::function<void(NodeIndex, const Timing&)> send);
 
-  /// There is something that no neighbour has been sent yet. `from` is the peer that it came from,
+  /// There is new data for the neighbours. `from` is the peer that it came from,
   /// or this node.
   void add_pending(NodeIndex from);
 
   /// Sends what is due, and sets a timer for the rest. Must follow any other call.
   void send_due();
 
-  /// Applies what a batch says about time.
+  /// Applies a batch's timing fields.
   void receive(NodeIndex from, const Timing& timing);
 
   /// Sends the peer a batch, and asks for one at once.
   void probe(NodeIndex peer) { send(links_[peer], Time(0)); }
 
-  /// Asks the neighbours that have not been in touch yet.
+  /// Probes the neighbours that have not been heard from yet.
   void contact_neighbours();
 
   /// The peer has restarted and knows nothing.
   void reset(NodeIndex peer) {
     Link& link = links_[peer];
-    link = {peer, link.is_neighbour, link.is_neighbour};
+    link = {.peer = peer, .is_neighbour = link.is_neighbour, .has_pending = link.is_neighbour};
   }
 
  private:
   struct Link {
     NodeIndex peer;
     bool is_neighbour;                        ///< of the hub: all leaves; of a leaf: the hub
-    bool has_pending = false;                 ///< there is something that it has not been sent
+    bool has_pending = false;                 ///< there is unsent data for it
     Time contacted_at{0};                     ///< when it was last sent a batch
     std::deque<std::int64_t> in_flight = {};  ///< `sent_at` of batches that it has not replied to
     Time reply_due = Time::max();             ///< it expects a batch by then
     std::int64_t peer_sent_at = 0;            ///< `sent_at` of its newest batch
-    Time received_at{0};                      ///< when that came
+    Time received_at{0};                      ///< when that batch arrived
   };
 
   void send(Link& link, std::optional<Time> reply_within = std::nullopt);
@@ -114,21 +114,21 @@ class Schedule {
   Time compute_interval() const;
   Time reply_time() const;
   Time retry_interval() const;
-  Time suspected_from(const Link& link) const;
-  bool is_suspected(const Link& link) const { return suspected_from(link) <= node_.now(); }
+  Time suspect_deadline(const Link& link) const;
+  bool is_suspected(const Link& link) const { return suspect_deadline(link) <= node_.now(); }
   bool is_hub() const { return node_.index() == 0; }
 
   Node& node_;
   const Time latency_budget_;
-  const bool needs_replies_;
+  const bool needs_prompt_acks_;
   const std::function<void(NodeIndex, const Timing&)> send_;
   std::vector<Link> links_;  ///< by index of the peer
   RttEstimator rtt_;
   std::int64_t last_sent_at_ = 0;
 
-  std::optional<Time> pending_since_;  ///< since when something has waited to be sent
-  Time overdue_at_ = Time::max();      ///< what is pending must not wait longer
-  Time tick_ = Time::min() / 2;        ///< the hub's last one; of a leaf: when to send for the next
+  std::optional<Time> pending_since_;  ///< when the oldest unsent data was added
+  Time overdue_at_ = Time::max();      ///< the deadline for the next flush
+  Time tick_ = Time::min() / 2;        ///< hub: its last tick; leaf: when to send for the next
   Time interval_;                      ///< between ticks
   Time last_flush_ = Time::min() / 2;
   Time gossip_until_{0};

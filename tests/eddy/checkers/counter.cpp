@@ -1,6 +1,3 @@
-#include <algorithm>
-#include <map>
-#include <string>
 
 #include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/faults/nemesis.hpp"
@@ -73,7 +70,8 @@ std::vector<Range> acceptable_sums(const History& history) {
 }
 
 /// Explains why a final read is wrong: the sum of the adds, and whose add is probably missing.
-Sentence right_sum(const History& history, const std::vector<Range>& sums, std::int64_t read) {
+Sentence explain_wrong_sum(const History& history, const std::vector<Range>& sums,
+                           std::int64_t read) {
   const std::int64_t low = sums.front().low;
   const std::int64_t high = sums.back().high;
   if (low < read && read < high)
@@ -169,7 +167,7 @@ CheckResult check_counter(const History& history, const CheckOptions& options) {
     if (std::ranges::none_of(sums,
                              [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
       errors.push_back(to_json(*read));
-      Sentence sentence("{}, but {}", who_read, right_sum(history, sums, value));
+      Sentence sentence("{}, but {}", who_read, explain_wrong_sum(history, sums, value));
       if (uses_seq_kv && value < sums.front().low)
         sentence +=
             " seq-kv may return an old state until the node has changed something there: write a "

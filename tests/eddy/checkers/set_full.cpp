@@ -1,9 +1,6 @@
-#include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "tests/eddy/checkers/checkers.hpp"
-#include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/values.hpp"
 
 namespace eddy {

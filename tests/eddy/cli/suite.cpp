@@ -7,19 +7,16 @@
 #include <cctype>
 #include <iostream>
 #include <map>
-#include <set>
 #include <sstream>
 #include <stdexcept>
 #include <thread>
 #include <utility>
-#include <vector>
 
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/nodes/program_module.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/table.hpp"
 #include "tests/eddy/run/results.hpp"
-#include "tests/eddy/run/store.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/progress.hpp"
 #include "tests/platform.hpp"

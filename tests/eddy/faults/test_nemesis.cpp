@@ -126,7 +126,7 @@ TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") 
   CHECK(changes[0] >= 100s);  // not before all nodes are up
   for (std::size_t i = 1; i < changes.size(); ++i) CHECK(changes[i] - changes[i - 1] <= 20s);
 
-  nemesis.hold();
+  nemesis.suspend();
   const std::size_t count = changes.size();
   run_until(loop, 20'000s);
   CHECK(changes.size() == count);

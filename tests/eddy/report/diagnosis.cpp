@@ -41,8 +41,8 @@ struct Reason {
 };
 
 /// Why a node lacks a value that was written; none if all nodes have it.
-Reason why_lacking(const MessageLog& log, const History& history, Time began, const Json& value,
-                   const std::vector<std::string>& nodes) {
+Reason explain_missing_value(const MessageLog& log, const History& history, Time began,
+                             const Json& value, const std::vector<std::string>& nodes) {
   const std::string text = json_text(value);
   std::map<std::string, Time> had;  // when a node last sent or received it
   std::map<std::string, const LoggedMessage*> last_to;
@@ -95,7 +95,7 @@ Reason why_lacking(const MessageLog& log, const History& history, Time began, co
 
 /// Why a final read of a counter is too low: the messages with the missing adds were lost. Empty if
 /// no field of the lost messages sums to what is missing.
-std::string why_too_low(const MessageLog& log, Time began, const Explanation& read) {
+std::string explain_low_counter(const MessageLog& log, Time began, const Explanation& read) {
   const std::string& node = read.nodes.front();
   const auto figure = [&](const char* name) { return read.values[name].get<std::int64_t>(); };
   std::map<std::string, std::int64_t> sums;  // by field
@@ -175,7 +175,7 @@ std::optional<Explanation> dead_thread(const MessageLog& log) {
 }
 
 /// Whether a test may have failed because nodes share nothing.
-bool nodes_are_alone(const TestOptions& options, const Results& results) {
+bool nodes_share_nothing(const TestOptions& options, const Results& results) {
   const bool needs_no_sharing = options.workload == "echo" || options.workload == "unique-ids";
   if (needs_no_sharing || options.node_count == 1 || !results.traffic ||
       results.explanations.empty())
@@ -357,7 +357,7 @@ void add_causes(const TestOptions& options, const MessageLog& messages, Trial& t
   const double per_operation = results.traffic ? results.traffic->messages_per_operation() : 0;
   const std::string note = note_on_repeats(options, messages, per_operation);
   if (!note.empty()) results.notes.push_back(note);
-  if (nodes_are_alone(options, results))
+  if (nodes_share_nothing(options, results))
     results.explanations.insert(
         results.explanations.begin(),
         {{"alone",
@@ -377,12 +377,13 @@ void add_causes(const TestOptions& options, const MessageLog& messages, Trial& t
   if (!messages.is_complete() || std::ranges::any_of(results.explanations, is_silenced)) return;
   for (Explanation& explanation : results.explanations) {
     if (explanation.kind == "final-read" && explanation.values.contains("least"))
-      explanation.cause = why_too_low(messages, trial.began, explanation);
+      explanation.cause = explain_low_counter(messages, trial.began, explanation);
     const Json* const value = find_ptr(explanation.values, "value");
     if (explanation.kind != "lost" || !value) continue;
     std::vector<std::string> nodes = explanation.nodes;
     for (const std::string& node : node_ids(options)) nodes.push_back(node);
-    const Reason reason = why_lacking(messages, trial.history, trial.began, *value, nodes);
+    const Reason reason =
+        explain_missing_value(messages, trial.history, trial.began, *value, nodes);
     explanation.cause = reason.text;
     explanation.message = reason.message;
   }

@@ -1,7 +1,6 @@
 #include <algorithm>
 
 #include "tests/eddy/checkers/checkers.hpp"
-#include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 

@@ -1,7 +1,5 @@
 #include <fmt/format.h>
 
-#include "tests/eddy/checkers/findings.hpp"
-#include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {

@@ -18,9 +18,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "tests/eddy/history/history.hpp"
 #include "tests/eddy/time/scheduler.hpp"
-#include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 #include "tests/process.hpp"
 

@@ -4,9 +4,7 @@
 #include <stdexcept>
 
 #include "tests/eddy/checkers/checkers.hpp"
-#include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/values.hpp"
-#include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 

@@ -2,9 +2,7 @@
 #include <map>
 #include <utility>
 
-#include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/values.hpp"
-#include "tests/eddy/workloads/client.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {

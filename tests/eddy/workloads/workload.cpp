@@ -7,7 +7,6 @@
 #include <map>
 #include <stdexcept>
 
-#include "tests/eddy/history/history.hpp"
 #include "tests/eddy/time/scheduler.hpp"
 
 namespace eddy {

@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/txn/txn_anomalies.hpp"
 #include "tests/eddy/workloads/txn/transactions.hpp"
 

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "tests/eddy/checkers/findings.hpp"
 #include "tests/eddy/checkers/txn/txn_anomalies.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
 #include "tests/eddy/workloads/txn/transactions.hpp"
