@@ -48,6 +48,8 @@ class TracedHost : public ProcessHost {
     write_input();
   }
   std::string note() const override {
+    if (node_.was_slowed_down)
+      return "printed without a pause, so eddy slowed it down: leave out --simulate for full speed";
     if (!node_.nondeterminism.empty())
       return node_.nondeterminism + ", so the same seed may give another run";
     if (uses_random_device(program_))

@@ -38,14 +38,6 @@ const std::vector<ConsistencyModel>& consistency_models() {
   return models;
 }
 
-bool ConsistencyModel::forbids(const std::string& anomaly) const {
-  if (anomaly == "internal") return forbids_internal;
-  if (anomaly == "lost-update") return forbids_lost_update;
-  if (anomaly == "causality") return forbids_causality;
-  if (anomaly == "cyclic-versions" || anomaly == "duplicate-elements") return true;
-  return level.phenomenon >= Phenomenon::g1c;  // the others are dirty reads
-}
-
 Words consistency_model_names() {
   Words names;
   for (const ConsistencyModel& model : consistency_models()) names.push_back(model.name);
@@ -107,7 +99,13 @@ TxnVerdict::TxnVerdict(const CheckOptions& options) {
 }
 
 bool TxnVerdict::forbids(const std::string& anomaly) const {
-  return std::ranges::any_of(models_, [&](const auto& model) { return model.forbids(anomaly); });
+  return std::ranges::any_of(models_, [&](const ConsistencyModel& model) {
+    if (anomaly == "internal") return model.forbids_internal;
+    if (anomaly == "lost-update") return model.forbids_lost_update;
+    if (anomaly == "causality") return model.forbids_causality;
+    if (anomaly == "cyclic-versions" || anomaly == "duplicate-elements") return true;
+    return model.level.phenomenon >= Phenomenon::g1c;  // the others are dirty reads
+  });
 }
 
 std::vector<Level> TxnVerdict::cycle_levels() const {

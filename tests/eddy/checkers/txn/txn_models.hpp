@@ -8,16 +8,13 @@
 
 namespace eddy {
 
-/// What a consistency model forbids, besides what all of them forbid (see forbids()).
+/// What a consistency model forbids, besides what all of them forbid (see TxnVerdict).
 struct ConsistencyModel {
   std::string name;
   Level level;  ///< no cycle within it
   bool forbids_internal = false;
   bool forbids_lost_update = false;
   bool forbids_causality = false;
-
-  /// Whether it forbids an anomaly that is not a cycle.
-  bool forbids(const std::string& anomaly) const;
 };
 
 const std::vector<ConsistencyModel>& consistency_models();
