@@ -1,4 +1,3 @@
-
 #include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/faults/nemesis.hpp"
 

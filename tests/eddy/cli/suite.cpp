@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/nodes/program_module.hpp"
+#include "tests/eddy/nodes/simulated_host.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/table.hpp"
 #include "tests/eddy/run/results.hpp"

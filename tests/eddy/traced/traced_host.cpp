@@ -48,13 +48,13 @@ class TracedHost : public ProcessHost {
     write_input();
   }
   std::string note() const override {
-    if (node_.was_slowed_down)
-      return "printed without a pause, so eddy slowed it down: leave out --simulate for full speed";
     if (!node_.nondeterminism.empty())
       return node_.nondeterminism + ", so the same seed may give another run";
     if (uses_random_device(program_))
       return "uses std::random_device, which asks the processor for random numbers, so the same "
              "seed may give another run: std::random_device(\"/dev/urandom\") repeats them";
+    if (node_.was_slowed_down)
+      return "printed without a pause, so eddy slowed it down: leave out --simulate for full speed";
     return ProcessHost::note();
   }
 

@@ -79,7 +79,7 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
 
   CheckResult result;
   result.figures = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
-  if (const std::size_t null = numbers.number(nullptr); null < ops_by_id.size())
+  if (const std::size_t null = numbers.number(nullptr); null < ops_by_id.size())  // else it is new
     result.add_strict_only("null-id",
                            client_of(*ops_by_id[null][0]) + " got null, which is not an id.");
   std::erase_if(ops_by_id, [](const Ops& ops) { return ops.size() < 2; });

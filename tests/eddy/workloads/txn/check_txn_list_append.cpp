@@ -44,7 +44,8 @@ TxnHistory read_append_txns(const History& history) {
   for (const Op& op : history)
     if (op.type == OpType::ok && op.value.is_null())
       throw CheckerError("null-txn", client_of(op) + " got null instead of a transaction");
-  TxnHistory result = read_txns(history, true, std::bind_front(read_list_op, std::set<int>()));
+  std::set<int> appended;
+  TxnHistory result = read_txns(history, true, std::bind_front(read_list_op, std::ref(appended)));
   for (Txn& txn : result.txns) {
     std::set<int> reads;
     for (const MicroOp& micro_op : txn.completed) {
