@@ -47,14 +47,14 @@ void call(ClientPort& port, const Invocation& invocation, Request request, Done 
   Json body = std::move(request.body);
   port.rpc(std::move(body), [request = std::move(request), done = std::move(done),
                              on_reply = std::move(on_reply),
-                             value = invocation.value](const RpcResult& result) {
+                             value = invocation.value](RpcResult result) {
     if (!result.ok()) return done(completion_of(result, request.on_error, value));
-    const Json& reply = *result.value;
+    Json& reply = *result.value;
     if (const auto error = find_schema_error(reply, request.reply))
       return done({OpType::info, value, Json::array({malformed_reply, error->reason, error->got})});
     if (on_reply) return on_reply(reply);
     const std::vector<ReplySchema::Field>& fields = request.reply.fields;
-    done({OpType::ok, fields.empty() ? value : reply[fields.front().name]});
+    done({OpType::ok, fields.empty() ? Json(value) : std::move(reply[fields.front().name])});
   });
 }
 

@@ -43,7 +43,7 @@ class ClientPort {
 
   /// Sends a request. Calls back once: with the reply's body and its error, if any, or with a
   /// timeout.
-  virtual void rpc(Json body, std::function<void(const RpcResult&)> callback) = 0;
+  virtual void rpc(Json body, std::function<void(RpcResult)> callback) = 0;
 };
 
 /// A condition on a field of a reply.

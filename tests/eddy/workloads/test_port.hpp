@@ -18,7 +18,7 @@ class FakePort final : public ClientPort {
     replies_.push_back({{}, glomers::RpcError(code, text)});
   }
 
-  void rpc(Json body, std::function<void(const RpcResult&)> callback) override {
+  void rpc(Json body, std::function<void(RpcResult)> callback) override {
     REQUIRE(!replies_.empty());
     requests.push_back(std::move(body));
     const RpcResult reply = replies_.front();
