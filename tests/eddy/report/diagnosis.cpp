@@ -10,6 +10,7 @@
 
 #include "tests/eddy/faults/nemesis.hpp"
 #include "tests/eddy/history/history.hpp"
+#include "tests/eddy/net/services.hpp"
 
 namespace eddy {
 namespace {
@@ -141,7 +142,10 @@ std::string note_on_repeats(const TestOptions& options, const MessageLog& log,
     const auto [last, is_new] =
         last_sent.emplace(Json{message.src, message.dest, body}, message.sent);
     const Time gap = message.sent - std::exchange(last->second, message.sent);
-    if (!is_new && glomers::to_ms(gap) < std::max(short_ms, round_trip_ms))
+    // A node may poll a service once per round trip.
+    const double min_gap_ms =
+        contains(service_names, message.dest) ? round_trip_ms : std::max(short_ms, round_trip_ms);
+    if (!is_new && glomers::to_ms(gap) < min_gap_ms)
       ++repeats[fmt::format("`{}` from {} to {}", abbreviate(std::string(type_of(body))),
                             message.src, message.dest)];
   }
