@@ -52,5 +52,8 @@ void install(Node& node, const Json&) {
 }  // namespace
 
 Program glomers::node_program() {
-  return {"unique_ids", "Generates unique ids.", install};
+  return {.name = "unique_ids",
+          .description = "Generates unique ids.",
+          .install = install,
+          .guarantees = [](const Json&) { return Guarantees{CrashTolerance::durable}; }};
 }
