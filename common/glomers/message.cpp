@@ -42,6 +42,7 @@ Message parse_message(std::string_view line) {
     if (is_deeper_than(max_depth, json)) throw std::invalid_argument("nested too deeply");
     Message message{json.at("src"), json.at("dest"), std::move(json.at("body"))};
     message.type();  // throws if it is missing or not a string
+    if (json["id"].is_number_integer()) message.id = json["id"].get<std::int64_t>();
     return message;
   } catch (const Json::exception& error) {
     throw std::invalid_argument(error.what());

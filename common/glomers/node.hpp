@@ -185,6 +185,7 @@ class Node {
   std::string id_;
   std::vector<std::string> ids_;
   std::size_t index_ = 0;
+  std::optional<std::int64_t> init_id_;  ///< Message::id of init
   Time now_{0};
   std::map<std::string, Handler> handlers_;
   std::vector<std::function<void()>> on_init_;

@@ -67,8 +67,9 @@ void run(Node& node) {
     if (ready > 0) {
       poll_time = now();
       const ssize_t size = read(STDIN_FILENO, buffer, sizeof buffer);
-      if (size <= 0) return;
-      input.append(buffer, static_cast<std::size_t>(size));
+      if (size <= 0 && input.empty()) return;
+      // The last line may lack its newline.
+      input += size > 0 ? std::string_view(buffer, static_cast<std::size_t>(size)) : "\n";
       handle_lines(node, input, last_poll);
     }
     if (ready >= 0) last_poll = poll_time;

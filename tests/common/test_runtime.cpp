@@ -80,7 +80,16 @@ TEST_CASE("a line that is not a message is logged and ignored") {
   CHECK(contains(errors, "n0: ignored input: "));
 }
 
-TEST_CASE("the node ends with its input, and leaves out a line without an end") {
+TEST_CASE("the last line needs no newline") {
+  Ready p;
+  const std::string line = echo(2, "x");
+  p.write(line.substr(0, line.size() - 1));
+  p.close_input();
+  CHECK(p.read_body().at("value") == "x");
+  CHECK(p.wait() == 0);
+}
+
+TEST_CASE("the node ends with its input, and ignores an incomplete message") {
   RuntimeNode p;
   p.write(init + echo(2, "x") + R"({"src":"c1","dest":"n0","body":)");
   p.close_input();
@@ -88,7 +97,7 @@ TEST_CASE("the node ends with its input, and leaves out a line without an end") 
   CHECK(p.read_body().at("value") == "x");
   CHECK(p.read_line().empty());
   CHECK(p.wait() == 0);
-  CHECK(p.read_errors().empty());
+  CHECK(contains(p.read_errors(), "ignored input"));
 }
 
 TEST_CASE("timers run while there is no input") {
