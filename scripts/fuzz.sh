@@ -16,7 +16,7 @@ scripts/setup.sh
 has_libfuzzer || scripts/setup.sh clang libclang-rt-dev lld
 
 targets=(history broadcast g_counter kafka_log txn_rw_register)
-cmake --preset check -B build-fuzz -DCMAKE_CXX_COMPILER=clang++ -DGLOMERS_FUZZ=ON
+CMAKE_GENERATOR=Ninja cmake --preset check -B build-fuzz -DCMAKE_CXX_COMPILER=clang++ -DGLOMERS_FUZZ=ON
 cmake --build build-fuzz --target "${targets[@]/#/fuzz_}"
 
 export ASAN_OPTIONS=malloc_context_size=2:quarantine_size_mb=16 # a quarter less time

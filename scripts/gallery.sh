@@ -4,9 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 (($# == 1)) && [[ $1 != -* ]] || { sed -n 's/^# //p;3q' "$0" && exit 254; }
 
-scripts/setup.sh
-[[ -e build/CMakeCache.txt ]] || cmake --preset release
-cmake --build build --target eddy challenges naive_{echo,unique_ids,broadcast,g_counter,kafka_log,txn_rw_register}
+scripts/build.sh eddy challenges naive_nodes
 store=$(mktemp -d)
 trap 'rm -rf "$store"' EXIT
 build/eddy suite scripts/gallery.txt --store "$store" || [[ $? =~ ^(1|255)$ ]]  # the obvious nodes fail

@@ -13,7 +13,7 @@ options=(-DGLOMERS_STATIC=ON -DGLOMERS_TESTS=OFF)
   options+=(-DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR="$processor" -DCMAKE_CXX_COMPILER="$processor-linux-gnu-g++")
 
 scripts/setup.sh
-cmake --preset release -B "build-$processor" "${options[@]}"
+cmake -B "build-$processor" -G Ninja "${options[@]}"
 cmake --build "build-$processor" --target eddy
 cd "build-$processor"
 cpack

@@ -5,7 +5,6 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 preset=${1:-release}
-scripts/setup.sh
-cmake --preset "$preset"
-cmake --build --preset "$preset"
+[[ $# -le 1 && $preset != -* ]] || { sed -n '2,3s/^# //p' "$0" >&2 && exit 254; }
+PRESET=$preset scripts/build.sh all
 ctest --preset "$preset"

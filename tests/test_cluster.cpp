@@ -18,6 +18,10 @@ std::vector<std::string> node_ids(std::size_t count) {
 
 }  // namespace
 
+const Program& solution(const std::string& challenge) {
+  return eddy::load_program(BUILD "/" + challenge + "/" + challenge);
+}
+
 TestCluster::TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed)
     : random_(seed),
       choices_(std::make_shared<eddy::RandomChoices>(random_.split(), eddy::Latency{1ms}, Time(0),

@@ -14,6 +14,10 @@
 
 namespace glomers {
 
+/// The program of a challenge's node, such as "g_counter". It is loaded from the node's module,
+/// because every node defines the same function, node_program().
+const Program& solution(const std::string& challenge);
+
 /// Nodes n0, n1, ... and Maelstrom's services in eddy's simulated network, for tests that say what
 /// happens when. The same calls with the same seed give the same run. Throws eddy::NodeFailure if a
 /// node breaks an invariant, or if replicated logs contradict each other.

@@ -1,3 +1,3 @@
 glomers_node(txn_rw_register txn_rw_register.cpp WORKLOAD txn-rw-register
   LIBS glomers::replication)
-glomers_node(naive_txn_rw_register naive.cpp)
+naive_node(naive_txn_rw_register)

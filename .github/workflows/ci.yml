@@ -17,7 +17,7 @@ jobs:
         with:
           name: runs-${{ strategy.job-index }}
           path: store/
-  # The ordinary way: no presets, each file by itself.
+  # Each source must compile by itself.
   plain:
     runs-on: ubuntu-latest
     container: ${{ matrix.image }}
@@ -31,7 +31,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: scripts/setup.sh
       - run: apt-get install -y clang
-      - run: cmake -B build -G Ninja -DCMAKE_CXX_COMPILER=${{ matrix.compiler }} -DGLOMERS_WERROR=ON
+      - run: cmake -B build -G Ninja -DCMAKE_CXX_COMPILER=${{ matrix.compiler }} -DCMAKE_UNITY_BUILD=OFF -DGLOMERS_WERROR=ON
       - run: cmake --build build -j2
       - run: ctest --test-dir build -j2 -C slow --output-on-failure
       - run: scripts/run_all.sh --simulate

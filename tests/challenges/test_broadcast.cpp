@@ -20,7 +20,7 @@ Json read(TestCluster& c, const std::string& id) {
 }  // namespace
 
 TEST_CASE("a value is acknowledged and can be read") {
-  TestNode t(node_program());
+  TestNode t(solution("broadcast"));
   t.init("n0", {"n0", "n1"});
   CHECK(t.request({{"type", "topology"}, {"topology", {{"n0", {"n1"}}}}}) ==
         Json({{"type", "topology_ok"}}));
@@ -33,7 +33,7 @@ TEST_CASE("a value is acknowledged and can be read") {
 }
 
 TEST_CASE("other nodes can read every value that a node accepts, however deeply it is nested") {
-  TestNode t(node_program());
+  TestNode t(solution("broadcast"));
   t.init("n0", {"n0", "n1"});
   Json value = 1;
   while (error_code(t.request(broadcast(value))) != ErrorCode::malformed_request)
@@ -45,7 +45,7 @@ TEST_CASE("other nodes can read every value that a node accepts, however deeply 
 }
 
 TEST_CASE("values reach the other side of a partition once it heals") {
-  TestCluster c(5, node_program());
+  TestCluster c(5, solution("broadcast"));
   for (const std::string a : {"n0", "n1"})
     for (const std::string b : {"n2", "n3", "n4"}) c.cut(a, b);
   c.request("n1", broadcast(1));
@@ -61,7 +61,7 @@ TEST_CASE("values reach the other side of a partition once it heals") {
 
 TEST_CASE("more time takes fewer messages") {
   const auto messages = [](const std::string& within_ms) {
-    TestCluster c(5, node_program(), {"--within-ms", within_ms});
+    TestCluster c(5, solution("broadcast"), {"--within-ms", within_ms});
     for (int i = 0; i < 500; ++i) {
       c.request(c.ids()[static_cast<std::size_t>(i) % 5], broadcast(i));
       c.run_for(10ms);
@@ -69,11 +69,11 @@ TEST_CASE("more time takes fewer messages") {
     return c.message_count();
   };
   CHECK(messages("1800") * 2 < messages("400"));
-  CHECK_THROWS_AS(TestNode(node_program(), {"--within-ms", "0"}), std::invalid_argument);
+  CHECK_THROWS_AS(TestNode(solution("broadcast"), {"--within-ms", "0"}), std::invalid_argument);
 }
 
 TEST_CASE("with --durable, acknowledged values survive the death of all nodes") {
-  TestCluster c(3, node_program(), {"--durable"});
+  TestCluster c(3, solution("broadcast"), {"--durable"});
   Json values;
   for (int i = 0; i < 10; ++i) {
     CHECK(c.request(c.ids()[static_cast<std::size_t>(i) % 3], broadcast(i)).at("type") ==

@@ -2,6 +2,7 @@
 
 #include "glomers/testing.hpp"
 #include "tests/catch.hpp"
+#include "tests/test_cluster.hpp"
 
 using namespace glomers;
 
@@ -14,7 +15,7 @@ std::string generate(TestNode& t) {
 }  // namespace
 
 TEST_CASE("an id is a UUID of version 7 with the time and the node's index") {
-  TestNode t(node_program());
+  TestNode t(solution("unique_ids"));
   t.init("n1", {"n0", "n1"});
   t.advance(5ms);
   // 2024-01-01 and 5 ms is 0x18cc251f405 ms since 1970.
@@ -25,7 +26,7 @@ TEST_CASE("an id is a UUID of version 7 with the time and the node's index") {
 }
 
 TEST_CASE("a node's ids only grow, even if the clock stands still for many of them") {
-  TestNode t(node_program());
+  TestNode t(solution("unique_ids"));
   t.init("n0", {"n0"});
   std::string last;
   for (int i = 0; i < 10'000; ++i) {  // more than the counter can count within a millisecond
@@ -40,7 +41,7 @@ TEST_CASE("no two nodes, and no two starts of one node, generate the same id") {
   std::set<std::string> ids;
   for (const std::string node : {"n0", "n1", "n2"})
     for (const std::uint64_t start : {1, 2, 3}) {
-      TestNode t(node_program(), {}, start);
+      TestNode t(solution("unique_ids"), {}, start);
       t.init(node, {"n0", "n1", "n2"});
       for (int i = 0; i < 100; ++i) ids.insert(generate(t));
     }

@@ -13,7 +13,8 @@ struct Client {
   Client() {
     t.init("n0", {"n0"});
     t.use("lin-kv", [this, service = eddy::lin_kv()](const Message& request) mutable {
-      return is_refusing ? error_body(ErrorCode::temporarily_unavailable) : service(request);
+      if (is_refusing) return std::optional(error_body(ErrorCode::temporarily_unavailable));
+      return service(request);
     });
   }
 

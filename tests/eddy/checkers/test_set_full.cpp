@@ -15,7 +15,7 @@ Script one_add() {
   return Script().invoke(0, "add", 7).ok(0);
 }
 
-const Json nothing = Json::array();
+const Json no_values = Json::array();
 
 }  // namespace
 
@@ -29,19 +29,19 @@ TEST_CASE("an element in the latest read is stable") {
 }
 
 TEST_CASE("a known element that is missing from the latest read is lost") {
-  const CheckResult result = check_set(one_add().read(1, {7}).read(1, nothing));
+  const CheckResult result = check_set(one_add().read(1, {7}).read(1, no_values));
   CHECK(result.verdict == Verdict::invalid);
   CHECK(result.figures["lost"] == Json::array({7}));
   CHECK(result.count("lost") == 1);
   // A read makes an element known, too.
-  CHECK(check_set(Script().invoke(0, "add", 7).info(0).read(1, {7}).read(1, nothing))
+  CHECK(check_set(Script().invoke(0, "add", 7).info(0).read(1, {7}).read(1, no_values))
             .figures["lost"] == Json::array({7}));
-  CHECK(check_set(Script().invoke(0, "add", 7).info(0).read(1, nothing)).figures["lost-count"] ==
+  CHECK(check_set(Script().invoke(0, "add", 7).info(0).read(1, no_values)).figures["lost-count"] ==
         0);
 }
 
 TEST_CASE("a lost element is explained") {
-  History history = one_add().wait_ms(10'300).read(1, nothing).history();
+  History history = one_add().wait_ms(10'300).read(1, no_values).history();
   for (Op& op : history) {
     op.client = "c" + std::to_string(op.process + 1);
     op.node = "n" + std::to_string(op.process);
@@ -51,12 +51,12 @@ TEST_CASE("a lost element is explained") {
 }
 
 TEST_CASE("the latest of two reads is the one that began later") {
-  Script script = one_add().invoke(1, "read").invoke(2, "read").ok(2, nothing).ok(1, {7});
+  Script script = one_add().invoke(1, "read").invoke(2, "read").ok(2, no_values).ok(1, {7});
   CHECK(check_set(script).verdict == Verdict::invalid);
 }
 
 TEST_CASE("a read that began before the add may miss the element") {
-  Script script = Script().invoke(1, "read").invoke(0, "add", 7).ok(0).ok(1, nothing);
+  Script script = Script().invoke(1, "read").invoke(0, "add", 7).ok(0).ok(1, no_values);
   CHECK(check_set(script).verdict == Verdict::unknown);
 }
 
@@ -66,7 +66,7 @@ TEST_CASE("a set without stable elements is unknown") {
 }
 
 TEST_CASE("an element is stale until the last read that misses it") {
-  const CheckResult result = check_set(one_add().wait_ms(29).read(1, nothing).read(1, {7}));
+  const CheckResult result = check_set(one_add().wait_ms(29).read(1, no_values).read(1, {7}));
   CHECK(result.verdict == Verdict::valid);
   CHECK(result.figures["stale"] == Json::array({7}));
   CHECK(result.figures["stable-latencies"]["1"] == 30);

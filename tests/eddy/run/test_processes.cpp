@@ -9,7 +9,7 @@ using namespace eddy;
 
 namespace {
 
-TestOptions processes(const std::string& workload, const std::string& bug = "none") {
+TestOptions process_options(const std::string& workload, const std::string& bug = "none") {
   TestOptions options;
   options.workload = workload;
   options.bin = EDDY_BROKEN_NODE;
@@ -33,16 +33,18 @@ std::string failure_of(const TestOptions& options) {
 }  // namespace
 
 TEST_CASE("good processes pass, and bad ones fail") {
-  const Results good = run_trial(processes("echo")).results;
+  const Results good = run_trial(process_options("echo")).results;
   INFO(summary(good));
   CHECK(good.passed());
   CHECK(good.stats.at("echo").ok > 50);
   CHECK(good.traffic->servers.sent == 0);
-  CHECK(run_trial(processes("unique-ids")).results.workload.verdict == Verdict::invalid);
+  CHECK(run_trial(process_options("unique-ids")).results.workload.verdict == Verdict::invalid);
 }
 
 TEST_CASE("a process that breaks the rules ends the test with the reason") {
-  const auto failure = [](const std::string& bug) { return failure_of(processes("echo", bug)); };
+  const auto failure = [](const std::string& bug) {
+    return failure_of(process_options("echo", bug));
+  };
   const std::string exit = failure("exit");
   CHECK(contains(exit, "exited with status 3"));
   CHECK(contains(exit, "this node has had enough"));
@@ -54,14 +56,14 @@ TEST_CASE("a process that breaks the rules ends the test with the reason") {
 }
 
 TEST_CASE("a simulated node that breaks an invariant ends the test with the reason") {
-  TestOptions options = processes("echo", "broken-invariant");
+  TestOptions options = process_options("echo", "broken-invariant");
   options.simulate = true;
   CHECK(contains(failure_of(options), "this node has no bug"));
 }
 
 TEST_CASE("processes are paused, killed and started again") {
   for (const char* fault : {"pause", "kill"}) {
-    TestOptions options = processes("echo");
+    TestOptions options = process_options("echo");
     options.faults = {fault};
     options.nemesis_interval_s = 0.15;
     options.concurrency = "100n";  // a client of a dead node waits for longer than the test lasts

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# build.sh TARGET...: installs what is missing, and builds these targets in build/ on all cores.
+# PRESET selects another configuration from CMakePresets.json, and its directory.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+(($# > 0)) && [[ $1 != -* ]] || { sed -n '2,3s/^# //p' "$0" >&2 && exit 254; }
+
+preset=${PRESET:-release}
+directory=build
+[[ $preset == release ]] || directory=build-$preset
+
+scripts/setup.sh
+# A directory that `cmake -B build` has configured keeps its generator and settings. One that was
+# configured without eddy gets it now.
+if [[ ! -e $directory/CTestTestfile.cmake ]]; then
+  CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja} cmake --preset "$preset"
+elif grep -qE '^GLOMERS_(EDDY|TESTS):BOOL=(OFF|0|NO|FALSE)' "$directory/CMakeCache.txt"; then
+  cmake -B "$directory" -DGLOMERS_EDDY=ON -DGLOMERS_TESTS=ON
+fi
+cmake --build "$directory" --parallel "$(getconf _NPROCESSORS_ONLN)" --target "$@"
