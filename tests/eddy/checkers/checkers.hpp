@@ -35,6 +35,7 @@ struct OperationStats {
   std::size_t ok = 0;
   std::size_t fail = 0;
   std::size_t info = 0;
+  std::size_t refused = 0;  ///< failures that a user's workload may expect; included in `fail`
   // Quantiles of the time from invocation to ok.
   double p50_ms = 0;
   double p95_ms = 0;
