@@ -53,21 +53,3 @@ inline std::vector<std::string> take_lines(std::string& text) {
   text.erase(0, end);
   return lines;
 }
-
-/// After fork(): gives the child these standard files and a process group of its own.
-inline void set_up_child(int input, int output, int errors) {
-  end_with_parent();
-  setpgid(0, 0);
-  signal(SIGPIPE, SIG_DFL);
-  dup2(input, STDIN_FILENO);
-  dup2(output, STDOUT_FILENO);
-  dup2(errors, STDERR_FILENO);
-}
-
-/// Replaces this process with the command, whose first word is a file. Returns only with errno set.
-inline void exec_command(std::vector<std::string> command) {
-  std::vector<char*> words;
-  for (std::string& word : command) words.push_back(word.data());
-  words.push_back(nullptr);
-  execv(words[0], words.data());
-}

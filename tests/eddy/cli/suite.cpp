@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 #include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,6 +12,7 @@
 #include <utility>
 
 #include "tests/eddy/cli/commands.hpp"
+#include "tests/eddy/nodes/child_process.hpp"
 #include "tests/eddy/nodes/simulated_host.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/table.hpp"
@@ -128,18 +128,12 @@ std::string find_program(const fs::path& folder, const std::string& workload) {
 
 /// Runs a shell command to its end. If this process is interrupted, so is the command.
 void run_command(const std::string& command) {
-  const pid_t pid = fork();
-  if (pid == 0) {
-    end_with_parent();
-    execl("/bin/sh", "sh", "-c", command.c_str(), nullptr);
-    _exit(127);
-  }
-  bool passed_on = false;
-  while (pid > 0 && waitpid(pid, nullptr, WNOHANG) == 0) {
-    std::this_thread::sleep_for(20ms);
-    if (is_interrupted() && !std::exchange(passed_on, true)) kill(pid, SIGTERM);
-  }
-  if (is_interrupted()) throw Interrupted();
+  ChildProcess shell([&] { return execl("/bin/sh", "sh", "-c", command.c_str(), nullptr); });
+  while (!shell.has_exited() && !is_interrupted()) std::this_thread::sleep_for(20ms);
+  if (!is_interrupted()) return;
+  shell.send_signal(SIGTERM);
+  shell.end(cleanup_period);
+  throw Interrupted();
 }
 
 /// Runs a part and returns its row of the table.

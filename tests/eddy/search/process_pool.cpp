@@ -10,12 +10,13 @@
 #include <cerrno>
 #include <cstring>
 #include <iostream>
+#include <memory>
 #include <thread>
 #include <utility>
 #include <vector>
 
+#include "tests/eddy/nodes/child_process.hpp"
 #include "tests/eddy/time/scheduler.hpp"
-#include "tests/platform.hpp"
 #include "tests/process.hpp"
 
 namespace eddy {
@@ -26,7 +27,7 @@ constexpr int interrupted_status = 130;
 /// A copy of this process that runs the jobs `next`, `next + step`, ... It writes a line for each
 /// result: [value, error].
 struct WorkerProcess {
-  pid_t pid;
+  std::unique_ptr<ChildProcess> process;
   int results_fd;
   std::uint64_t next;
   std::string unread = {};
@@ -41,23 +42,23 @@ void write_line(int fd, const std::string& line) {
   }
 }
 
-[[noreturn]] void work(const Job& job, std::uint64_t first, std::uint64_t count, std::uint64_t step,
-                       int results_fd) {
-  end_with_parent();
+/// Returns the exit status of the worker.
+int work(const Job& job, std::uint64_t first, std::uint64_t count, std::uint64_t step,
+         int results_fd) {
   catch_interrupts();  // so that a job cleans up after SIGTERM
   for (std::uint64_t number = first; number < count; number += step) {
     JobResult result;
     try {
       result.value = job(number);
     } catch (const Interrupted&) {
-      _exit(interrupted_status);
+      return interrupted_status;
     } catch (const std::exception& error) {
       result.error = error.what();
     }
     write_line(results_fd, json_text(Json::array({result.value, result.error})));
   }
   std::cout.flush();
-  _exit(0);  // without destructors: they belong to the parent
+  return 0;
 }
 
 std::string describe_exit(int status) {
@@ -71,6 +72,15 @@ class Pool {
  public:
   Pool(std::uint64_t count, unsigned workers, const Job& job, const OnResult& on_result)
       : count_(count), step_(std::max(1U, workers)), job_(job), on_result_(on_result) {}
+  ~Pool() {
+    for (const WorkerProcess& worker : workers_) {
+      worker.process->send_signal(SIGTERM);
+      close(worker.results_fd);
+    }
+    for (const WorkerProcess& worker : workers_) worker.process->end(cleanup_period);
+  }
+  Pool(const Pool&) = delete;
+  Pool& operator=(const Pool&) = delete;
 
   void run(const std::function<void()>& on_wait) {
     for (std::uint64_t first = 0; first < std::min(step_, count_); ++first) start(first);
@@ -80,9 +90,9 @@ class Pool {
       on_wait();
       const bool has_results = poll(fds.data(), fds.size(), 1000) > 0;
       if (is_interrupted() && !std::exchange(interrupted_, true))
-        for (const WorkerProcess& worker : workers_) kill(worker.pid, SIGTERM);
+        for (const WorkerProcess& worker : workers_) worker.process->send_signal(SIGTERM);
       for (std::size_t i = fds.size(); has_results && i-- > 0;)
-        if (fds[i].revents != 0 && !read_results(i)) return stop();
+        if (fds[i].revents != 0 && !read_results(i)) return;
     }
     if (interrupted_ && results_ < count_) throw Interrupted();
   }
@@ -91,12 +101,10 @@ class Pool {
   void start(std::uint64_t first) {
     if (first >= count_) return;
     const Pipe results = make_pipe();
-    std::cout.flush();  // or both processes would print what is buffered
-    const pid_t pid = fork();
-    if (pid < 0) throw_errno("fork");
-    if (pid == 0) work(job_, first, count_, step_, results.write_end);
+    auto process = std::make_unique<ChildProcess>(
+        [&] { return work(job_, first, count_, step_, results.write_end); });
     close(results.write_end);
-    workers_.push_back({pid, results.read_end, first});
+    workers_.push_back({std::move(process), results.read_end, first});
   }
 
   /// Returns whether to go on.
@@ -118,20 +126,12 @@ class Pool {
     const WorkerProcess worker = std::move(workers_[i]);
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
     close(worker.results_fd);
-    const int status = wait_for(worker.pid);
+    const int status = worker.process->end(cleanup_period);
     if (WIFEXITED(status) && WEXITSTATUS(status) == interrupted_status) interrupted_ = true;
     if (interrupted_ || worker.next >= count_) return true;
     start(worker.next + step_);
     ++results_;
     return on_result_(worker.next, {nullptr, describe_exit(status)});
-  }
-
-  void stop() {
-    for (const WorkerProcess& worker : workers_) {
-      kill(worker.pid, SIGTERM);
-      close(worker.results_fd);
-      waitpid(worker.pid, nullptr, 0);
-    }
   }
 
   std::uint64_t count_;

@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "tests/eddy/traced/tracer.hpp"
+#include "tests/process.hpp"
 
 namespace eddy {
 namespace {
@@ -59,7 +60,12 @@ class TracedHost : public ProcessHost {
   }
 
  private:
-  pid_t fork_process() override { return tracer_.fork_process(node_, program_, folder()); }
+  pid_t start_process(const std::vector<std::string>& command, Streams streams) override {
+    const pid_t pid = tracer_.fork_process(node_, program_, folder());
+    if (pid < 0) throw_errno("fork");
+    if (pid == 0) execute(command, streams);
+    return pid;
+  }
   int end_process(bool /*is_exiting*/) override {
     tracer_.kill(node_);
     return node_.status.value_or(0);

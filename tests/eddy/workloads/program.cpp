@@ -3,21 +3,20 @@
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <iostream>
 #include <memory>
 #include <stdexcept>
-#include <thread>
 
+#include "tests/eddy/nodes/child_process.hpp"
 #include "tests/eddy/time/scheduler.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 #include "tests/process.hpp"
@@ -37,74 +36,67 @@ File temporary_file(const std::string& text) {
   return file;
 }
 
-/// The end of what a program wrote to its standard error.
-std::string end_of(std::FILE* log) {
-  std::string text(2000, ' ');
-  std::fseek(log, 0, SEEK_END);
-  std::fseek(log, -std::min(std::ftell(log), 2000L), SEEK_CUR);
-  text.resize(std::fread(text.data(), 1, text.size(), log));
-  while (text.ends_with('\n')) text.pop_back();
-  return text.empty() ? "" : ":\n" + text;
-}
-
-/// Runs a command, whose first word is a file, with this text as its standard input. Returns the
-/// lines that it prints, and kills it after `max_lines` or a few more. Throws std::invalid_argument
-/// with a text for the user if it fails or takes longer than the time limit, and Interrupted.
-std::vector<std::string> run_program(const Words& command, const std::string& input,
-                                     std::size_t max_lines, std::optional<Time> time_limit = {}) {
-  constexpr std::size_t max_line_bytes = 1 << 20;
-  // Files and not pipes: the program may write before it has read everything, or read nothing.
-  const File in = temporary_file(input);
-  const File log = temporary_file("");
-  const Pipe out = make_pipe();
-  const pid_t pid = fork();
-  if (pid < 0) throw_errno("fork");
-  if (pid == 0) {
-    set_up_child(fileno(in.get()), out.write_end, fileno(log.get()));
-    exec_command(command);
-    const char* const hint =
-        errno == ENOEXEC ? ": a script needs a first line such as #!/usr/bin/env python3" : "";
-    dprintf(STDERR_FILENO, "cannot run it: %s%s\n", std::strerror(errno), hint);
-    _exit(127);
+/// A pipe from a program, and the text that has been read from it.
+struct ProgramOutput {
+  ProgramOutput() = default;
+  ~ProgramOutput() {
+    close(pipe.read_end);
+    close(pipe.write_end);
   }
-  setpgid(pid, pid);  // here, too, as the child may not have run yet
-  close(out.write_end);
+  ProgramOutput(const ProgramOutput&) = delete;
+  ProgramOutput& operator=(const ProgramOutput&) = delete;
 
+  Pipe pipe = make_pipe();
   std::string text;
-  std::string failure;
-  Words lines;
-  bool has_ended = false;
-  const auto started = std::chrono::steady_clock::now();
-  const auto is_late = [&] {
-    return time_limit && std::chrono::steady_clock::now() - started > *time_limit;
-  };
-  while (!has_ended && lines.size() < max_lines && failure.empty() && !is_interrupted()) {
-    if (is_late()) failure = fmt::format("has not printed enough within {} s", *time_limit / 1s);
-    pollfd output = {out.read_end, POLLIN, 0};
-    if (poll(&output, 1, 100) <= 0) continue;
-    has_ended = !read_available(out.read_end, text);
-    for (std::string& line : take_lines(text)) lines.push_back(std::move(line));
-    if (text.size() > max_line_bytes) failure = "prints without newlines";
-  }
-  if (!has_ended) kill(-pid, SIGKILL);
-  int status = 0;
-  while (waitpid(pid, &status, WNOHANG) == 0) {  // it may close its output and live on
-    if (is_late() && failure.empty()) failure = "has not ended";
-    if (!failure.empty() || is_interrupted()) kill(-pid, SIGKILL);
-    std::this_thread::sleep_for(1ms);
-  }
-  close(out.read_end);
-  if (is_interrupted()) throw Interrupted();
-  if (has_ended && failure.empty() && WIFSIGNALED(status))
-    failure = std::string("was ended by a signal: ") + strsignal(WTERMSIG(status));
-  else if (has_ended && failure.empty() && status != 0)
-    failure = fmt::format("exited with status {} instead of 0", WEXITSTATUS(status));
-  if (!failure.empty())
-    throw std::invalid_argument(
-        fmt::format("`{}` {}{}", joined(command, " "), failure, end_of(log.get())));
+};
 
-  if (has_ended && !text.empty()) lines.push_back(text);
-  return lines;
+/// Returns whether more lines are wanted.
+using OnProgramLine = std::function<bool(const std::string& line)>;
+
+/// Runs a command with `input` as its standard input, and calls `on_line` for each line of its
+/// output that is not blank. Ends the program and its children once it exits or `on_line` returns
+/// false. Returns why it failed, followed by the end of its standard error; empty if it did not.
+std::string run_program(const Words& command, const std::string& input, Time time_limit,
+                        const OnProgramLine& on_line) {
+  constexpr std::size_t max_line_bytes = 1 << 20;
+  constexpr std::size_t max_log_bytes = 2000;
+  constexpr Time max_silent_wait = 3s;
+  // A file and not a pipe: the program may write before it has read everything, or read nothing.
+  const File in = temporary_file(input);
+  ProgramOutput out, log;
+  ChildProcess program(command, {fileno(in.get()), out.pipe.write_end, log.pipe.write_end});
+  const std::string name = fmt::format("`{}`", joined(command, " "));
+  const auto failure = [&](const std::string& cause) {
+    while (log.text.ends_with('\n')) log.text.pop_back();
+    return fmt::format("{} {}{}{}", name, cause, log.text.empty() ? "" : ":\n", log.text);
+  };
+
+  const auto started = std::chrono::steady_clock::now();
+  for (bool has_exited = false, has_reported_wait = false; !has_exited;) {
+    // The pipes do not show the exit, because the program's children may keep them open.
+    pollfd outputs[] = {{out.pipe.read_end, POLLIN, 0}, {log.pipe.read_end, POLLIN, 0}};
+    poll(outputs, 2, 2);
+    has_exited = program.has_exited();
+    if (is_interrupted()) throw Interrupted();
+    read_pending(log.pipe.read_end, log.text);
+    log.text.erase(0, log.text.size() - std::min(log.text.size(), max_log_bytes));
+    read_pending(out.pipe.read_end, out.text);
+    if (has_exited) out.text += '\n';
+    for (const std::string& line : take_lines(out.text))
+      if (!trimmed(line).empty() && !on_line(line)) return "";
+    if (out.text.size() > max_line_bytes) return failure("prints without newlines");
+
+    const Time waited = std::chrono::steady_clock::now() - started;
+    if (has_exited || waited < max_silent_wait) continue;
+    if (waited > time_limit) return failure(fmt::format("did not finish in {} s", time_limit / 1s));
+    if (!std::exchange(has_reported_wait, true))
+      std::cerr << fmt::format("waiting up to {} s for {} to finish\n", time_limit / 1s, name);
+  }
+  const int status = program.end();
+  if (WIFSIGNALED(status))
+    return failure(std::string("was ended by a signal: ") + strsignal(WTERMSIG(status)));
+  if (status == 0) return "";
+  return failure(fmt::format("exited with status {} instead of 0", WEXITSTATUS(status)));
 }
 
 /// What a program has printed for one test.
@@ -147,11 +139,11 @@ void add_request(const std::string& line, Requests& requests) {
 /// Runs the program until it has printed enough requests. This is done before the test, so that a
 /// slow program delays nothing.
 Requests read_requests(const Words& command, std::size_t count) {
-  constexpr std::size_t max_other_requests = 100;
+  constexpr std::size_t max_other_requests = 10'000;  // a program may print them without end
   const std::string name = joined(command, " ");
   Requests requests;
   std::size_t number = 0;
-  for (const std::string& line : run_program(command, "", count + max_other_requests, 30s)) {
+  const std::string failure = run_program(command, "", 30s, [&](const std::string& line) {
     ++number;
     try {
       add_request(line, requests);
@@ -159,7 +151,12 @@ Requests read_requests(const Words& command, std::size_t count) {
       throw std::invalid_argument(fmt::format("`{}` printed line {}, {}: {}", name, number,
                                               abbreviate(line), error.what()));
     }
-  }
+    if (requests.set_up.size() + requests.at_end.size() > max_other_requests)
+      throw std::invalid_argument(fmt::format(
+          "`{}` printed more than {} `setup` and `final` requests", name, max_other_requests));
+    return requests.load.size() < count;
+  });
+  if (!failure.empty()) throw std::invalid_argument(failure);
   if (requests.load.empty())
     throw std::invalid_argument(fmt::format("`{}` printed no requests for the load", name));
   return requests;
@@ -222,15 +219,27 @@ Workload make_program(const std::string& file, const WorkloadOptions& options) {
 /// Each line that the program prints is a mistake: "wrong-sum: #17 read 3, and not 5".
 CheckResult check_with(const std::string& file, const History& history) {
   constexpr std::size_t max_mistakes = 10'000;  // a program may print without end
+  Words lines;
+  const std::string failure =
+      run_program({file, "check"}, to_jsonl(history), 600s, [&](const std::string& line) {
+        lines.push_back(line);
+        return lines.size() < max_mistakes;
+      });
+  if (!failure.empty()) {
+    lines.resize(std::min<std::size_t>(lines.size(), 10));
+    for (std::string& line : lines) line = "\nit printed: " + abbreviate(line);
+    throw std::invalid_argument(failure + joined(lines, ""));
+  }
   CheckResult result;
-  for (const std::string& line : run_program({file, "check"}, to_jsonl(history), max_mistakes)) {
-    if (line.starts_with('{'))
+  for (const std::string& line : lines) {
+    if (line.starts_with('{') && Json::accept(line))
       throw std::invalid_argument(
-          fmt::format("`{} check` prints requests. With this argument, it must read a history and "
-                      "print what is wrong with it",
-                      file));
+          fmt::format("`{} check` printed JSON: {}. It must read a history, and print a line of "
+                      "text for each mistake and nothing else",
+                      file, abbreviate(line)));
     const std::size_t word = line.find_first_of(" :");
-    const bool has_kind = word != std::string::npos && line.compare(word, 2, ": ") == 0;
+    const bool has_kind =
+        word != 0 && word != std::string::npos && line.compare(word, 2, ": ") == 0;
     result.add(has_kind ? line.substr(0, word) : "wrong",
                sentence_of(has_kind ? line.substr(word + 2) : line, history));
   }
@@ -240,7 +249,10 @@ CheckResult check_with(const std::string& file, const History& history) {
 }  // namespace
 
 WorkloadKind program_kind(const std::string& file) {
-  return {.name = std::filesystem::path(file).stem().string(),
+  // The name is also that of a directory in the store, beside the link `latest`.
+  std::string name = std::filesystem::path(file).stem();
+  if (name.starts_with('.') || name == "latest") name = "workload-" + name;
+  return {.name = name,
           .make = [file](const auto& options) { return make_program(file, options); },
           .check = [file](const auto& history, const auto&) { return check_with(file, history); }};
 }
