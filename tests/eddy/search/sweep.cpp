@@ -1,5 +1,8 @@
 #include "tests/eddy/search/sweep.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <utility>
 
 #include "tests/eddy/run/results.hpp"
@@ -15,7 +18,8 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
     one.seed += number;
     const Trial trial = run_trial(one);
     const Results& results = trial.results;
-    if (results.passed()) return {{"notes", trial.node_notes}};
+    if (results.passed())
+      return {{"notes", trial.node_notes}, {"strict-only", strict_only_notes(results)}};
     if (results.is_inconclusive()) return "inconclusive";
     return {joined(results.anomalies(), ", ") + results.failure, why(results)};
   };
@@ -23,6 +27,9 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
     const std::uint64_t seed = test.seed + number;
     const Json* const notes = find_ptr(job.value, "notes");
     if (notes && result.notes.empty()) result.notes = *notes;
+    if (notes)
+      for (const auto& [kind, note] : job.value["strict-only"].items())
+        result.strict_only.emplace(kind, fmt::format("seed {}: {}", seed, note.get<std::string>()));
     if (notes)
       ++result.passed;
     else if (job.value == "inconclusive")
@@ -40,10 +47,15 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
     result.interrupted = true;
   }
   auto& inconclusive = result.inconclusive;
-  if (test.strict ? 20 * inconclusive.size() > result.done()
-                  : !inconclusive.empty() && result.passed == 0) {
+  std::ranges::sort(inconclusive);
+  const std::uint64_t allowed =
+      result.passed == 0 ? 0 : std::max<std::uint64_t>(1, result.done() / 20);
+  if (result.failed.empty() && !result.interrupted && inconclusive.size() > allowed) {
     for (const std::uint64_t seed : std::exchange(inconclusive, {}))
-      result.failed[seed] = {"inconclusive", "no operation of some kind succeeded."};
+      result.failed[seed] = {
+          "inconclusive",
+          "inconclusive: faults left too little to judge in more than 5 % of the seeds. Use more "
+          "clients (--concurrency 20n), shorter faults (--nemesis-interval), or a longer test."};
   }
   return result;
 }

@@ -27,13 +27,15 @@ struct SweepResult {
   /// Seeds with too little to judge (Results::is_inconclusive()).
   std::vector<std::uint64_t> inconclusive;
   std::vector<std::string> notes;  ///< about the nodes, from the first passing seed that has any
-  bool interrupted = false;        ///< by a signal, so some seeds are missing
+  /// By kind: what --strict would count in the seeds that passed, with one of them as an example.
+  std::map<std::string, std::string> strict_only;
+  bool interrupted = false;  ///< by a signal, so some seeds are missing
 
   std::uint64_t done() const { return passed + failed.size() + inconclusive.size(); }
 };
 
-/// Runs a simulated test with many seeds, in parallel. Inconclusive seeds count as failed if
-/// there are too many of them: more than 5 % in a strict test, all in any other.
+/// Runs a simulated test with many seeds, in parallel. If none fails, but too many are
+/// inconclusive, those count as failed: all of them, or more than one and more than 5 %.
 SweepResult sweep(const TestOptions& test, const SweepOptions& options,
                   const std::function<void(const SweepResult&)>& on_progress);
 
