@@ -96,8 +96,9 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
     // The built-in table's arguments are for this project's nodes.
     if (is_built_in && options.bin_dir != solutions_folder()) node_arguments.clear();
     part.options.resize(end);
-    if (options.quick)
-      part.options += " --time-limit 5 --nemesis-interval 1";  // the last one counts
+    if (options.quick) part.options += " --time-limit 5";  // the last one counts
+    if (options.quick && contains(part.options, "--nemesis"))
+      part.options += " --nemesis-interval 1";
     part.options += node_arguments;
     require(names.insert(part.name).second, "two parts are named " + part.name);
     require(contains(part.options, "--bin") || fs::is_directory(options.bin_dir),
@@ -161,7 +162,7 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& fol
     results = read_maelstrom_run(test).results;
     results["valid"] = results["maelstrom"]["valid"];
   } else {
-    results = parse_exactly(read_file(test / "results.json"));
+    results = read_results(test);
   }
   Json row = row_of(results, part.limits);
   row["report"] = (fs::relative(test, folder) / "report.html").generic_string();
@@ -182,8 +183,8 @@ void print(const Json& row) {
 }
 
 /// Runs parts, prints a line for each, and fills the rows of the table. Parts without a time
-/// limit run in parallel, the others alone. A part that failed while the machine was busy runs
-/// again, alone.
+/// limit run in parallel, the others alone. A part that missed only a time limit or its
+/// availability while the machine was busy runs again, alone.
 void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, const fs::path& folder,
                std::vector<Json>& rows) {
   std::vector<std::vector<std::size_t>> rounds(1);
@@ -209,7 +210,7 @@ void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, cons
       Json row = empty_row(parts[i]);
       row.update(result.error.empty() ? result.value
                                       : Json{{"verdict", "failed"}, {"why", result.error}});
-      if (row["verdict"] != "valid" && row.value("was-late", false) && repeated.insert(i).second) {
+      if (row.value("may-repeat", false) && repeated.insert(i).second) {
         rounds.push_back({i});
         return true;
       }

@@ -93,13 +93,12 @@ TEST_CASE("a suite finds programs with other names") {
     CHECK(contains(eddy.text_of("store/latest/" + part + "/output.txt"), "I am " + name + "\n"));
 }
 
-TEST_CASE(
-    "a suite runs anybody's programs, and a part again that failed while the machine was busy") {
+TEST_CASE("on a busy machine, a part runs again if it was unavailable, but not if it was wrong") {
   SuiteRunner eddy;
-  // The first time it stops the bench for a while, and replies with nonsense.
+  // The first time it stops the bench for a while, and makes the mistake that it is told to.
   eddy.write("programs/echo.py", R"py(#!/usr/bin/env python3
 import json, os, signal, sys, time
-mark = os.path.join(os.path.dirname(__file__), "ran")
+mark = os.path.join(os.path.dirname(__file__), sys.argv[1])
 is_first_run = not os.path.exists(mark)
 open(mark, "w").close()
 for line in sys.stdin:
@@ -107,21 +106,26 @@ for line in sys.stdin:
     body = message["body"]
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
     if body["type"] == "echo":
-        reply["echo"] = "nonsense" if is_first_run else body["echo"]
+        reply["echo"] = body["echo"]
         if is_first_run:
+            is_first_run = False
+            reply.update({"echo": "nonsense"} if sys.argv[1] == "wrong" else {"type": "error", "code": 13})
             os.kill(os.getppid(), signal.SIGSTOP)
             time.sleep(0.2)
             os.kill(os.getppid(), signal.SIGCONT)
     print(json.dumps({"src": "n0", "dest": message["src"], "body": reply}), flush=True)
 )py");
-  eddy.write("table",
-             "a | -w echo --node-count 1 --time-limit 1\n"
-             "b | -w g-counter --node-count 1 --time-limit 1\n");
+  eddy.write(
+      "table",
+      "a | -w echo --node-count 1 --time-limit 1 --rate 50 --availability total -- unavailable\n"
+      "wrong | -w echo --node-count 1 --time-limit 1 --rate 50 --availability total -- wrong\n"
+      "b | -w g-counter --node-count 1 --time-limit 1\n");
   const Json rows = eddy.rows("table --bin-dir programs", 255);
   CHECK(rows[0]["verdict"] == "valid");
   CHECK(contains(rows[0]["why"], "second run"));
-  CHECK(rows[1]["verdict"] == "failed");
-  CHECK(contains(rows[1]["why"], "no program for g-counter in programs"));
+  CHECK(rows[1]["verdict"] == "invalid");
+  CHECK(rows[2]["verdict"] == "failed");
+  CHECK(contains(rows[2]["why"], "no program for g-counter in programs"));
 }
 
 TEST_CASE("a suite passes Maelstrom its own options, and reads its results") {
@@ -142,6 +146,6 @@ exit 1
   const std::string folder = "store/latest/1/store/latest/";
   CHECK(eddy.text_of(folder + "arguments") ==
         "test --bin " + (eddy.folder() / "programs/echo").string() +
-            " -w echo --node-count 1 --time-limit 10 --time-limit 5 --nemesis-interval 1\n");
+            " -w echo --node-count 1 --time-limit 10 --time-limit 5\n");
   CHECK(contains(eddy.text_of(folder + "report.html"), "data-results"));
 }

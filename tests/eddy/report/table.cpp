@@ -6,9 +6,11 @@
 #include <ctime>
 #include <functional>
 #include <map>
+#include <set>
 #include <stdexcept>
 
 #include "tests/eddy/report/report.hpp"
+#include "tests/eddy/run/results.hpp"
 #include "tests/eddy/run/store.hpp"
 
 namespace eddy {
@@ -37,6 +39,15 @@ std::string digits(const Json& number) {
   return fmt::format("{:.0f}", number.get<double>());
 }
 
+/// Whether the test is invalid only because too few operations succeeded.
+bool only_unavailable(const Json& results) {
+  std::set<Json> parts;
+  for (const Json& each : results.value("explanations", Json::array()))
+    parts.insert(each.value("part", ""));
+  parts.erase(cause_part);
+  return parts == std::set<Json>{"availability"};
+}
+
 }  // namespace
 
 Json row_of(const Json& results, const Limits& limits) {
@@ -56,6 +67,10 @@ Json row_of(const Json& results, const Limits& limits) {
   const bool was_busy = results.value("/lateness/matters"_json_pointer, false);
   if (verdict != "failed")
     for (const auto& [figure, limit] : limits) add(figure, limit);
+  const bool misses_count = std::any_of(figures.begin(), figures.end(), [](const Json& figure) {
+    return figure["name"] == "msgs/op" && figure["kept"] == false;
+  });
+  const bool only_slow = !misses_count && (verdict == "over limit" || only_unavailable(results));
   if (verdict == "over limit") {
     // Maelstrom does not say whether the machine was busy.
     const double share = !results.contains("maelstrom")
@@ -74,7 +89,10 @@ Json row_of(const Json& results, const Limits& limits) {
     if (results.contains(path_of(name)) && std::ranges::none_of(limits, has_name))
       add(name, nullptr);
   }
-  return {{"verdict", verdict}, {"why", why}, {"figures", figures}, {"was-late", was_busy}};
+  return {{"verdict", verdict},
+          {"why", why},
+          {"figures", figures},
+          {"may-repeat", was_busy && only_slow}};
 }
 
 std::string figures_text(const Json& row) {
@@ -91,6 +109,8 @@ std::string figures_text(const Json& row) {
 
 void write_table(const fs::path& folder, Json table) {
   table["time"] = std::time(nullptr);
+  for (Json& row : table["rows"])
+    row["why"] = printable(row.value("why", ""));  // it may quote a node
   std::string data = json_text(table);
   for (std::size_t at = 0; (at = data.find('<', at)) != std::string::npos;)  // no tag or comment
     data.replace(at, 1, "\\u003c");
@@ -111,8 +131,13 @@ void write_index(const fs::path& folder) {
   }
   Json rows = Json::array();
   for (const auto& [time, file] : tests) {
-    const Json results = try_parse(read_file(file)).value_or(Json());
-    if (!results.is_object() || rows.size() == max_tests) continue;
+    if (rows.size() == max_tests) break;
+    Json results;
+    try {
+      results = read_results(file.parent_path());
+    } catch (const std::runtime_error& error) {
+      results = {{"error", error.what()}, {"why", error.what()}};
+    }
     const fs::path test = file.parent_path().lexically_relative(folder);
     rows.push_back(row_of(results));
     rows.back().update({{"name", results.value("/options/workload"_json_pointer, "")},

@@ -13,9 +13,10 @@ namespace eddy {
 /// `median-ms` and `max-ms` of the stable latency, `lag-s`, and `send-p99-ms` or the like.
 using Limits = std::vector<std::pair<std::string, double>>;
 
-/// A test's row of a table: {"verdict", "why", "figures", "was-late"}. A figure is {"name",
+/// A test's row of a table: {"verdict", "why", "figures", "may-repeat"}. A figure is {"name",
 /// "value", "limit", "kept"}; `limit` may be null. The verdict of a valid test beyond a limit is
-/// "over limit", or "unknown" if the machine was too busy to measure it. Throws
+/// "over limit", or "unknown" if the machine was too busy to measure it. `may-repeat` says that
+/// a busy machine can explain all that is wrong: missed time limits, or availability. Throws
 /// std::invalid_argument for an unknown figure.
 Json row_of(const Json& results, const Limits& limits = {});
 

@@ -25,7 +25,7 @@ namespace {
 constexpr int interrupted_status = 130;
 
 /// A copy of this process that runs the jobs `next`, `next + step`, ... It writes a line for each
-/// result: [value, error].
+/// result: [value, error, whether standard output has failed].
 struct WorkerProcess {
   std::unique_ptr<ChildProcess> process;
   int results_fd;
@@ -55,9 +55,9 @@ int work(const Job& job, std::uint64_t first, std::uint64_t count, std::uint64_t
     } catch (const std::exception& error) {
       result.error = error.what();
     }
-    write_line(results_fd, json_text(Json::array({result.value, result.error})));
+    write_line(results_fd,
+               json_text(Json::array({result.value, result.error, std::cout.flush().bad()})));
   }
-  std::cout.flush();
   return 0;
 }
 
@@ -116,6 +116,7 @@ class Pool {
       const std::uint64_t number = worker.next;
       worker.next += step_;
       ++results_;
+      if (line[2] == true) std::cout.setstate(std::ios::badbit);
       if (!on_result_(number, {line[0], line[1]})) return false;
     }
     return true;
