@@ -190,7 +190,7 @@ void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, cons
   std::vector<std::vector<std::size_t>> rounds(1);
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const bool is_timed = std::ranges::any_of(
-        parts[i].limits, [](const auto& limit) { return limit.first != "msgs/op"; });
+        parts[i].limits, [](const auto& limit) { return !limit.first.ends_with("/op"); });
     if (!options.maelstrom.empty() || (is_timed && !options.simulate))
       rounds.push_back({i});
     else

@@ -75,6 +75,10 @@ Reason explain_missing_value(const MessageLog& log, const History& history, Time
       }
       continue;
     }
+    const auto has_crashed = [&](const FaultSpan& fault) {
+      return fault.kind->has(FaultKind::permanent) && !fault.effect_on(node).empty();
+    };
+    if (std::ranges::any_of(faults, has_crashed)) continue;
     const std::string never = fmt::format("{} never got value {}", node, text);
     const auto last = last_to.find(node);
     if (last == last_to.end()) {

@@ -22,6 +22,7 @@ namespace fs = std::filesystem;
 Json::json_pointer path_of(const std::string& figure) {
   static const std::map<std::string, std::string> paths = {
       {"msgs/op", "/net/servers/msgs-per-op"},
+      {"bytes/op", "/net/servers/bytes-per-op"},
       {"median-ms", "/workload/stable-latencies/0.5"},
       {"max-ms", "/workload/stable-latencies/1"},
       {"lag-s", "/workload/worst-realtime-lag/lag"}};
@@ -84,7 +85,7 @@ Json row_of(const Json& results, const Limits& limits) {
       why += ", so these figures say nothing about the node";
     }
   }
-  for (const char* name : {"msgs/op", "lag-s"}) {
+  for (const char* name : {"msgs/op", "bytes/op", "lag-s"}) {
     const auto has_name = [&](const auto& limit) { return limit.first == name; };
     if (results.contains(path_of(name)) && std::ranges::none_of(limits, has_name))
       add(name, nullptr);

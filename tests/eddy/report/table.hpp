@@ -9,8 +9,9 @@
 
 namespace eddy {
 
-/// Upper limits for figures of a test. Figures are `msgs/op`, and times that end with their unit:
-/// `median-ms` and `max-ms` of the stable latency, `lag-s`, and `send-p99-ms` or the like.
+/// Upper limits for figures of a test. Figures are `msgs/op`, `bytes/op`, and times that end with
+/// their unit: `median-ms` and `max-ms` of the stable latency, `lag-s`, and `send-p99-ms` or the
+/// like.
 using Limits = std::vector<std::pair<std::string, double>>;
 
 /// A test's row of a table: {"verdict", "why", "figures", "may-repeat"}. A figure is {"name",

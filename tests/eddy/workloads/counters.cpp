@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "tests/eddy/checkers/checkers.hpp"
+#include "tests/eddy/workloads/crash_tolerance.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
@@ -40,7 +41,7 @@ CheckResult check_sum_propagation(const History& history, const WorkloadOptions&
     std::int64_t sum;
     std::int64_t time_ns;
   };
-  StaleReads stale(history, options, {.limit = 5s, .one_way = false});
+  StaleReads stale(history, options, {.limit = 5s});
   std::vector<Known> known = {{0, 0}};  // the sum after each acknowledged add
   for_each_ok(history, [&](const Op& begin, const Op& end) {
     if (end.f == "add")
@@ -67,7 +68,8 @@ WorkloadKind g_counter_kind() {
                 if (op.f == "read") return op.value.is_number();
                 return op.f == "add" && !(is_int64(op.value) && op.value.get<std::int64_t>() < 0);
               },
-          .check_propagation = check_sum_propagation};
+          .check_propagation = check_sum_propagation,
+          .check_final_reads = check_final_growing_sums};
 }
 
 WorkloadKind pn_counter_kind() {
@@ -76,7 +78,8 @@ WorkloadKind pn_counter_kind() {
       .make = [](const auto&) { return make_counter(next_pn_counter); },
       .check = check_counter,
       .recognizes =
-          [](const Op& op) { return op.f == "add" || (op.f == "read" && op.value.is_number()); }};
+          [](const Op& op) { return op.f == "add" || (op.f == "read" && op.value.is_number()); },
+      .check_final_reads = check_final_sums};
 }
 
 }  // namespace eddy

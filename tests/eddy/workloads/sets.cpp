@@ -5,6 +5,7 @@
 
 #include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/checkers/values.hpp"
+#include "tests/eddy/workloads/crash_tolerance.hpp"
 #include "tests/eddy/workloads/stale_reads.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
@@ -83,8 +84,7 @@ Workload make_broadcast(const WorkloadOptions& options) {
 /// A value that a node has acknowledged must be in all reads from nodes that have been connected to
 /// it for 5 s, or for 2 s if there is no partition.
 CheckResult check_value_propagation(const History& history, const WorkloadOptions& options) {
-  StaleReads stale(history, options,
-                   {.limit = 5s, .one_way = false, .limit_without_partition = 2s});
+  StaleReads stale(history, options, {.limit = 5s, .limit_without_partition = 2s});
   std::vector<const Op*> acknowledged;
   Interner numbers;
   std::vector<const Op*> last_reads;  // by the number of a value that they returned
@@ -159,6 +159,7 @@ WorkloadKind broadcast_kind() {
                 return op.f == "broadcast" || (op.f == "read" && op.value.is_array());
               },
           .check_propagation = check_value_propagation,
+          .check_final_reads = check_final_elements,
           .page = {{"operations", {{"broadcast", "value"}, {"read", "values"}}},
                    {"plots", Json::array({"stable-latency"})}}};
 }
@@ -169,6 +170,7 @@ WorkloadKind g_set_kind() {
           .check = check_g_set,
           .recognizes =
               [](const Op& op) { return op.f == "add" || (op.f == "read" && op.value.is_array()); },
+          .check_final_reads = check_final_elements,
           .page = {{"operations", {{"add", "value"}, {"read", "values"}}},
                    {"plots", Json::array({"stable-latency"})}}};
 }

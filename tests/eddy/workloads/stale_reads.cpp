@@ -27,8 +27,7 @@ StaleReads::StaleReads(const History& history, const WorkloadOptions& options,
   const auto begin_span = [&](std::int64_t begin_ns, const Cut& cut) {
     const Time limit = cut.empty() ? bound.limit_without_partition : bound.limit;
     Cut unusable = cut;
-    if (!bound.one_way)
-      for (const auto& [from, to] : cut) unusable.emplace(to, from);
+    for (const auto& [from, to] : cut) unusable.emplace(to, from);
     Span& span = spans_.emplace_back(Span{begin_ns, limit + 20 * options.latency, {}});
     for (const std::string& node : options.nodes)
       span.reached[node] = reachable(node, options.nodes, unusable);

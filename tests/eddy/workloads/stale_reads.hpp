@@ -12,10 +12,10 @@
 
 namespace eddy {
 
-/// How soon a write must be visible on all nodes. Twenty mean latencies are added to each limit.
+/// How soon a write must be visible on all nodes to which a path leads over links that work in both
+/// directions. Twenty mean latencies are added to each limit.
 struct StalenessBound {
   Time limit;
-  bool one_way;  ///< also over links that work in one direction only
   Time limit_without_partition = limit;
 };
 

@@ -116,6 +116,7 @@ TEST_CASE("a poll must return something of a key after 3 s, also over one-way li
   CHECK(stale({}, 3900, nothing) == 0);
   CHECK(stale({}, 4000, nothing) == 1);
   CHECK(stale({}, 4000, R"([["poll",{"k":[[1,7]]}]])") == 0);
-  CHECK(stale(one_way_ring, 4500, nothing) == 1);
+  CHECK(stale(one_way_ring, 4500, nothing) == 0);
+  CHECK(stale({{"n0", "n1"}}, 4500, nothing) == 1);  // by way of n2
   CHECK(stale(n0_is_cut_off, 4500, nothing) == 0);
 }

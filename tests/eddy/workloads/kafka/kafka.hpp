@@ -115,8 +115,8 @@ CheckResult check_kafka(const History& history);
 /// {"time": s, "lag": s}, and "process" and "key" if there was any.
 void add_worst_lag(const KafkaHistory& history, CheckResult& result);
 
-/// Judges how soon messages become visible. If a path of working links has led from each node to
-/// each other for 3 s, a poll must return something of every key in which a message beyond the
+/// Judges how soon messages become visible. If links that work in both directions have connected
+/// all nodes for 3 s, a poll must return something of every key in which a message beyond the
 /// poll's offset has been known for 3 s. Twenty mean latencies come on top.
 CheckResult check_poll_propagation(const History& history, const WorkloadOptions& options);
 

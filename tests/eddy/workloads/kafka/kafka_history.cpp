@@ -211,7 +211,7 @@ void add_worst_lag(const KafkaHistory& history, CheckResult& result) {
 
 CheckResult check_poll_propagation(const History& history, const WorkloadOptions& options) {
   const KafkaHistory kafka = read_kafka_history(history);
-  StaleReads stale(history, options, {3s, true});
+  StaleReads stale(history, options, {.limit = 3s});
   for (const Lag& lag : find_lags(kafka)) {
     bool found_some = false;
     for (const auto& [message, offset] : lag.poll->polls)

@@ -223,7 +223,7 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
 }
 
 CheckResult check_register_propagation(const History& history, const WorkloadOptions& options) {
-  StaleReads stale(history, options, StalenessBound{5s, false});
+  StaleReads stale(history, options, {.limit = 5s});
   std::map<std::string, std::int64_t> written_ns;  // by key: when its first write was acknowledged
   for_each_ok(history, [&](const Op& begin, const Op& end) {
     for (const Json& micro_op : end.value) {

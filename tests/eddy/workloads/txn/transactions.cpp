@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "tests/eddy/workloads/client.hpp"
+#include "tests/eddy/workloads/crash_tolerance.hpp"
 #include "tests/eddy/workloads/key_pool.hpp"
 
 // The workloads txn-rw-register and txn-list-append.
@@ -76,6 +77,12 @@ std::vector<Json> read_all_keys(const History& history) {
   return {{{"type", "txn"}, {"txn", reads}}};
 }
 
+std::vector<Invocation> final_txn(const History& history) {
+  const Json txn = read_all_keys(history)[0]["txn"];
+  if (txn.empty()) return {};
+  return {{.f = "txn", .value = txn, .final = true}};
+}
+
 }  // namespace
 
 WorkloadKind txn_rw_register_kind() {
@@ -86,6 +93,8 @@ WorkloadKind txn_rw_register_kind() {
           .has_transactions = true,
           .convergence_requests = read_all_keys,
           .check_propagation = check_register_propagation,
+          .final_reads = final_txn,
+          .check_final_reads = check_final_registers,
           .page = {{"entry", "value"}, {"operations", {{"txn", "txn"}}}}};
 }
 
@@ -96,6 +105,8 @@ WorkloadKind txn_list_append_kind() {
           .recognizes = [](const Op& op) { return is_txn(op, "append"); },
           .has_transactions = true,
           .convergence_requests = read_all_keys,
+          .final_reads = final_txn,
+          .check_final_reads = check_final_elements,
           .page = {{"entry", "value"}, {"operations", {{"txn", "txn"}}}}};
 }
 

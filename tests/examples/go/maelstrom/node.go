@@ -8,6 +8,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"strings"
 	"sync"
 	"time"
 )
@@ -16,6 +17,7 @@ import (
 type Body map[string]any
 
 type Message struct {
+	ID   int64  `json:"id,omitempty"` // in the order of sending
 	Src  string `json:"src"`
 	Dest string `json:"dest"`
 	Body Body   `json:"body"`
@@ -27,6 +29,7 @@ type Node struct {
 	Peers []string // all other nodes
 
 	running  sync.Mutex
+	initID   int64
 	handlers map[string]func(Message)
 	output   *json.Encoder
 }
@@ -54,7 +57,7 @@ func (n *Node) Every(period time.Duration, f func()) {
 }
 
 func (n *Node) Send(dest string, body Body) {
-	if err := n.output.Encode(Message{n.ID, dest, body}); err != nil {
+	if err := n.output.Encode(Message{Src: n.ID, Dest: dest, Body: body}); err != nil {
 		log.Fatal(err)
 	}
 }
@@ -75,6 +78,9 @@ func (n *Node) Run() {
 		} else if err != nil {
 			log.Fatal(err)
 		}
+		if strings.HasPrefix(message.Src, "c") && message.ID != 0 && message.ID < n.initID {
+			continue // sent before a restart: its client may have left
+		}
 		messageType, _ := message.Body["type"].(string)
 		handler, ok := n.handlers[messageType]
 		if !ok {
@@ -88,6 +94,7 @@ func (n *Node) Run() {
 
 func (n *Node) init(request Message) {
 	n.ID = request.Dest
+	n.initID = request.ID
 	for _, id := range request.Body["node_ids"].([]any) {
 		if id != n.ID {
 			n.Peers = append(n.Peers, id.(string))
