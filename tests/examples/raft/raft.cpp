@@ -15,6 +15,9 @@ namespace {
 constexpr Time election_timeout = 400ms;
 constexpr Time heartbeat_interval = 100ms;
 
+/// Bounds the size of a message to a follower that is far behind.
+constexpr Index max_entries_per_message = 8;
+
 /// The greatest value that a majority has reached.
 template <class T>
 T of_majority(std::vector<T> values) {
@@ -64,6 +67,7 @@ bool Raft::has_leader() const {
 void Raft::follow(std::optional<ServerId> leader) {
   role_ = Role::follower;
   leader_ = leader;
+  pending_reads_.clear();
   due_ = now_ + random_.between(election_timeout, 2 * election_timeout);
 }
 
@@ -106,6 +110,7 @@ void Raft::lead_if_elected() {
   next_index_.assign(server_count_, last_index() + 1);
   match_index_.assign(server_count_, 0);
   heard_at_.assign(server_count_, now_);
+  acked_round_.assign(server_count_, 0);
   // Section 8: committing an entry of its own term commits all entries before it.
   append({current_term_, nullptr});
   replicate();
@@ -121,35 +126,43 @@ bool Raft::propose(Json command, Time now) {
   return true;
 }
 
-/// Sends each follower all entries that it is not known to have. Without any, this is a heartbeat.
+/// Sends each follower its next entries. Without any, this is a heartbeat.
 void Raft::replicate() {
   heard_at_[self_] = now_;
   match_index_[self_] = last_index();
+  acked_round_[self_] = round_;
   // A leader that no majority replies to would keep clients waiting in vain.
   if (of_majority(heard_at_) + election_timeout < now_) return follow(std::nullopt);
   due_ = now_ + heartbeat_interval;
   for (ServerId to = 0; to < server_count_; ++to)
     if (to != self_) send_entries(to);
   advance_commit_index();
+  confirm_reads();
 }
 
+/// Does not wait for earlier messages to be acknowledged. If one is lost, the follower rejects the
+/// next.
 void Raft::send_entries(ServerId to) {
   const Index prev = next_index_[to] - 1;
+  const Index last = std::min(prev + max_entries_per_message, last_index());
   send(to, AppendEntries{current_term_, prev, entry(prev).term,
-                         std::vector<Entry>(log_.begin() + prev + 1, log_.end()), commit_index_});
+                         std::vector<Entry>(log_.begin() + prev + 1, log_.begin() + last + 1),
+                         commit_index_, round_});
+  next_index_[to] = last + 1;
 }
 
 void Raft::handle(ServerId from, const AppendEntries& request) {
-  // "Reply false if term < currentTerm."
-  if (request.term < current_term_) return send(from, Appended{current_term_, false, 0});
+  // "Reply false if term < currentTerm." The sender may lead the current term by now, so the reply
+  // must not confirm a round.
+  if (request.term < current_term_) return send(from, Appended{current_term_, false, 0, 0});
   ensure(role_ != Role::leader, "a term has one leader", "term", current_term_);
   follow(from);
   leader_heard_at_ = now_;
   // "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm."
-  // Committed entries are in the log of every leader.
-  if (request.prev_log_index > last_index() ||
-      entry(request.prev_log_index).term != request.prev_log_term)
-    return send(from, Appended{current_term_, false, commit_index_});
+  if (request.prev_log_index > last_index())
+    return send(from, Appended{current_term_, false, last_index(), request.round});
+  if (entry(request.prev_log_index).term != request.prev_log_term)  // committed entries do match
+    return send(from, Appended{current_term_, false, commit_index_, request.round});
   Index index = request.prev_log_index;
   for (const Entry& sent : request.entries) {
     ++index;
@@ -161,16 +174,20 @@ void Raft::handle(ServerId from, const AppendEntries& request) {
   }
   // "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)."
   commit_index_ = std::max(commit_index_, std::min(request.leader_commit, index));
-  send(from, Appended{current_term_, true, index});
+  send(from, Appended{current_term_, true, index, request.round});
 }
 
 void Raft::handle(ServerId from, const Appended& reply) {
   if (role_ != Role::leader || reply.term != current_term_) return;
   heard_at_[from] = now_;
-  match_index_[from] = std::max(match_index_[from], reply.index);
-  next_index_[from] = match_index_[from] + 1;
-  if (!reply.success) send_entries(from);
+  acked_round_[from] = std::max(acked_round_[from], reply.round);
+  if (reply.success)
+    match_index_[from] = std::max(match_index_[from], reply.index);
+  else
+    next_index_[from] = std::max(match_index_[from], reply.index) + 1;
+  if (next_index_[from] <= last_index()) send_entries(from);
   advance_commit_index();
+  confirm_reads();
 }
 
 /// "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and
@@ -178,6 +195,28 @@ void Raft::handle(ServerId from, const Appended& reply) {
 void Raft::advance_commit_index() {
   const Index n = of_majority(match_index_);
   if (n > commit_index_ && entry(n).term == current_term_) commit_index_ = n;
+}
+
+// Reads (ReadIndex: section 6.4 of Ongaro's dissertation). ----------------------------------------
+
+bool Raft::read(Json id, Time now) {
+  now_ = now;
+  if (role_ != Role::leader) return false;
+  pending_reads_.emplace_back(++round_, std::move(id));
+  replicate();
+  return true;
+}
+
+/// A read may be served once a majority has replied to a message sent after it began: no newer
+/// leader had committed anything by then. The read index is the current commit index, because
+/// committed commands are applied before reads are served.
+void Raft::confirm_reads() {
+  // Until it commits an entry of its own term, a leader does not know what is committed.
+  if (entry(commit_index_).term != current_term_) return;
+  const Round confirmed = of_majority(acked_round_);
+  for (; !pending_reads_.empty() && pending_reads_.front().first <= confirmed;
+       pending_reads_.pop_front())
+    output_.reads.push_back(std::move(pending_reads_.front().second));
 }
 
 // Persistent state, and output. -------------------------------------------------------------------

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <set>
 #include <utility>
@@ -18,6 +19,7 @@ using namespace glomers;
 using ServerId = std::size_t;  ///< a server's position in the list of all
 using Term = std::int64_t;
 using Index = std::int64_t;  ///< a position in the log; the first entry has 1
+using Round = std::int64_t;  ///< counts a leader's reads; replies repeat it to confirm them
 
 /// An entry of the log. A leader's first one has no command (null).
 struct Entry {
@@ -64,21 +66,23 @@ struct AppendEntries {
   Term prev_log_term = 0;
   std::vector<Entry> entries;
   Index leader_commit = 0;
-  static constexpr auto fields = std::tuple(field("term", &AppendEntries::term),
-                                            field("prev_log_index", &AppendEntries::prev_log_index),
-                                            field("prev_log_term", &AppendEntries::prev_log_term),
-                                            field("entries", &AppendEntries::entries),
-                                            field("leader_commit", &AppendEntries::leader_commit));
+  Round round = 0;
+  static constexpr auto fields = std::tuple(
+      field("term", &AppendEntries::term), field("prev_log_index", &AppendEntries::prev_log_index),
+      field("prev_log_term", &AppendEntries::prev_log_term),
+      field("entries", &AppendEntries::entries),
+      field("leader_commit", &AppendEntries::leader_commit), field("round", &AppendEntries::round));
 };
 
 struct Appended {
   static constexpr const char* type = "appended";
   Term term = 0;
   bool success = false;
-  Index index = 0;  ///< up to here the follower's log agrees with the leader's
+  Index index = 0;  ///< the last entry that matches; after a rejection, the one to retry from
+  Round round = 0;
   static constexpr auto fields =
       std::tuple(field("term", &Appended::term), field("success", &Appended::success),
-                 field("index", &Appended::index));
+                 field("index", &Appended::index), field("round", &Appended::round));
 };
 
 using RaftMessage = std::variant<RequestVote, Vote, AppendEntries, Appended>;
@@ -97,6 +101,7 @@ class Raft {
     Json record;  ///< to be stored before the rest, unless it is null
     std::vector<std::pair<ServerId, RaftMessage>> messages;  ///< to be sent
     std::vector<Json> committed;                             ///< commands to be applied
+    std::vector<Json> reads;  ///< ids of reads that may now be served from the applied state
   };
 
   Raft(ServerId self, std::size_t server_count, Random random, Time now);
@@ -111,6 +116,10 @@ class Raft {
   /// Appends a command if this server is the leader. It will be committed unless another server
   /// becomes the leader before.
   bool propose(Json command, Time now);
+
+  /// Starts a linearizable read if this server is the leader. Its id appears in Output::reads
+  /// unless the server loses its leadership first.
+  bool read(Json id, Time now);
 
   Output take_output();
 
@@ -131,6 +140,7 @@ class Raft {
   void replicate();
   void send_entries(ServerId to);
   void advance_commit_index();
+  void confirm_reads();
 
   void vote(Term term, std::optional<ServerId> candidate);
   void append(Entry entry);
@@ -165,6 +175,10 @@ class Raft {
   std::vector<Index> next_index_;   ///< of the next entry to send
   std::vector<Index> match_index_;  ///< up to here the server's log is known to agree
   std::vector<Time> heard_at_;      ///< when its last reply came
+  std::vector<Round> acked_round_;  ///< the latest round that it has replied to
+
+  Round round_ = 0;
+  std::deque<std::pair<Round, Json>> pending_reads_;  ///< with their ids, oldest first
 };
 
 }  // namespace raft

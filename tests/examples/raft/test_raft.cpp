@@ -134,7 +134,8 @@ TEST_CASE("a command is committed once a majority has stored it") {
   CHECK(s.propose("a", s.now));
   const auto sent = s.sent<AppendEntries>();
   REQUIRE(sent.size() == 2);
-  CHECK(sent[0].entries.size() == 2);  // the first one has no command
+  CHECK(sent[0].prev_log_index == 1);  // the leader's first entry, which has no command
+  CHECK(sent[0].entries.size() == 1);
   s.take(1, Appended{1, true, 1});
   CHECK(s.committed() == std::vector<Json>{nullptr});
   s.take(1, Appended{1, true, 2});
@@ -184,6 +185,29 @@ TEST_CASE("a leader goes back to where the logs agree") {
   CHECK(again.entries.size() == 2);
 }
 
+TEST_CASE("a follower that is far behind catches up in several messages") {
+  Server s;
+  s.lead();
+  for (int i = 0; i < 10; ++i) s.propose(i, s.now);
+  CHECK(s.reply<AppendEntries>(2, Appended{1, false, 0}).entries.size() == 8);
+  CHECK(s.reply<AppendEntries>(2, Appended{1, true, 8}).entries.size() == 3);
+}
+
+TEST_CASE("a new leader forgets the match indexes of its last term") {
+  Server s(5);
+  const auto win_election = [&] {
+    s.run_timer();
+    for (const ServerId voter : {1, 2}) s.take(voter, Vote{s.term(), true});
+  };
+  win_election();
+  for (const char* command : {"a", "b"}) s.propose(command, s.now);
+  s.take(1, Appended{1, true, 3});
+  s.take(4, entries(2, 0, 0, {{2, nullptr}}));
+  win_election();
+  s.take(2, Appended{3, true, 2});
+  CHECK(s.committed().empty());
+}
+
 TEST_CASE("the records of all outputs restore the log") {
   Server s;
   Server restored;
@@ -195,6 +219,38 @@ TEST_CASE("the records of all outputs restore the log") {
   }
   restored.take(1, entries(2, 4, 2, {}, 4));
   CHECK(restored.committed() == std::vector<Json>{"a", "d", "e", "f"});
+}
+
+// Reads. ------------------------------------------------------------------------------------------
+
+TEST_CASE("a read waits until a majority replies to a later message") {
+  Server s;
+  CHECK_FALSE(s.read("r", s.now));
+  s.lead();
+  s.take(1, Appended{1, true, 1, 0});
+  CHECK(s.read("r", s.now));
+  const Round round = s.sent<AppendEntries>().at(0).round;
+  s.take(2, Appended{1, true, 1, round - 1});
+  CHECK(s.take_output().reads.empty());
+  s.take(2, Appended{1, true, 1, round});
+  CHECK(s.take_output().reads == std::vector<Json>{"r"});
+}
+
+TEST_CASE("a new leader serves no read before its first entry is committed") {
+  Server s;
+  s.take(1, entries(1, 0, 0, {{1, "a"}}));
+  s.lead();
+  s.read("r", s.now);
+  s.take(2, Appended{2, false, 0, 1});
+  CHECK(s.take_output().reads.empty());
+  s.take(2, Appended{2, true, 2, 1});
+  CHECK(s.take_output().reads == std::vector<Json>{"r"});
+}
+
+TEST_CASE("a follower confirms only rounds of the current term") {
+  Server s;
+  CHECK(s.reply<Appended>(1, AppendEntries{2, 0, 0, {}, 0, 7}).round == 7);
+  CHECK(s.reply<Appended>(1, AppendEntries{1, 0, 0, {}, 0, 9}).round == 0);
 }
 
 }  // namespace raft

@@ -17,7 +17,7 @@ struct List {
           return {{"type", "values"}, {"values", values}};
         }) {
     state.on("append");
-    state.on("read");
+    state.on_read("read");
   }
 
   std::vector<Json> values;
