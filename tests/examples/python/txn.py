@@ -6,6 +6,7 @@ from maelstrom import Node
 node = Node()
 registers = {}  # a version, that is a time and a node, and the value for each key
 clock = 0
+unacknowledged = {}  # the writes of a transaction, by peer and time
 
 
 def apply(writes):
@@ -28,15 +29,28 @@ def txn(request):
     changes = [[key, [clock, node.id], value] for key, value in writes.items()]
     apply(changes)
     for peer in node.peers if changes else []:
-        node.send(peer, type="writes", writes=changes)
+        unacknowledged[peer, clock] = changes
+        node.send(peer, type="writes", time=clock, writes=changes)
     node.reply(request, type="txn_ok", txn=results)
 
 
 @node.on("writes")
 def writes(message):
     global clock
-    clock = max([clock, *(version[0] for _, version, _ in message["body"]["writes"])])
+    clock = max(clock, message["body"]["time"])
     apply(message["body"]["writes"])
+    node.send(message["src"], type="writes_ok", time=message["body"]["time"])
+
+
+@node.on("writes_ok")
+def acknowledged(message):
+    unacknowledged.pop((message["src"], message["body"]["time"]), None)
+
+
+@node.every(2)
+def resend():
+    for (peer, time), changes in unacknowledged.items():
+        node.send(peer, type="writes", time=time, writes=changes)
 
 
 node.run()
