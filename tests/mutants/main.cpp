@@ -11,6 +11,7 @@
 
 #include "tests/eddy/explore/explorer.hpp"
 #include "tests/eddy/history/history.hpp"
+#include "tests/eddy/search/fuzz.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/mutants/catalogue.hpp"
 
@@ -24,6 +25,7 @@ struct Hunt {
   eddy::TestOptions test;
   std::uint64_t seeds = 10;
   double max_messages = std::numeric_limits<double>::infinity();  ///< per operation
+  bool fuzzes = false;  ///< each seed draws its options, as in `eddy fuzz`
   std::string script;
   double long_fault_ms = 1000;
   std::size_t deviations = 1;
@@ -43,7 +45,10 @@ Hunt parse(const std::string& scenario) {
     words >> std::quoted(word, '\'');
     if (name == "seeds")
       hunt.seeds = std::stoul(word);
-    else if (name == "max-messages")
+    else if (name == "fuzz") {
+      hunt.fuzzes = true;
+      hunt.seeds = std::stoul(word);
+    } else if (name == "max-messages")
       hunt.max_messages = std::stod(word);
     else if (name == "script")
       hunt.script = word;
@@ -60,7 +65,9 @@ Hunt parse(const std::string& scenario) {
 /// What is wrong in the first seed that fails; empty if none does.
 std::string sweep(Hunt hunt) {
   for (hunt.test.seed = 1; hunt.test.seed <= hunt.seeds; ++hunt.test.seed) {
-    const eddy::Results results = eddy::run_trial(hunt.test).results;
+    const eddy::TestOptions test =
+        hunt.fuzzes ? eddy::draw_fuzz_test({hunt.test}, hunt.test.seed) : hunt.test;
+    const eddy::Results results = eddy::run_trial(test).results;
     std::set<std::string> anomalies = results.anomalies();
     if (results.traffic && results.traffic->messages_per_operation() > hunt.max_messages)
       anomalies.insert("messages");

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <memory>
 
 #include "tests/eddy/checkers/checkers.hpp"
 #include "tests/eddy/workloads/crash_tolerance.hpp"
@@ -29,10 +30,31 @@ Invocation next_g_counter(int /*thread*/, Random& random) {
   return {"add", random.below(5)};
 }
 
-Workload make_counter(Invocation (*next)(int, Random&)) {
-  return {.next = next,
-          .client = counter_client,
-          .next_final = each_thread({{.f = "read", .final = true}})};
+/// With small deltas, a few adds with unknown outcomes explain any sum nearby, so a lost or
+/// repeated add goes unnoticed. Large ones give each subset of the adds its own sum. Each uncertain
+/// add then doubles the sums that the checker tracks, so small deltas return when there are too
+/// many.
+void use_large_deltas(Workload& workload) {
+  constexpr int max_uncertain = 10;
+  const auto uncertain = std::make_shared<int>(0);  // adds that are open or have unknown outcomes
+  workload.observe = [uncertain](const Op& op) {
+    if (op.f == "add" && op.type != OpType::info) *uncertain += op.type == OpType::invoke ? 1 : -1;
+  };
+  workload.next = [uncertain, next = workload.next](int thread, Random& random) {
+    Invocation invocation = next(thread, random);
+    const auto factor = static_cast<std::int64_t>(1 + random.below(25'000));
+    if (invocation.f == "add" && *uncertain < max_uncertain)
+      invocation.value = invocation.value.get<std::int64_t>() * factor;
+    return invocation;
+  };
+}
+
+Workload make_counter(const WorkloadOptions& options, Invocation (*next)(int, Random&)) {
+  Workload workload = {.next = next,
+                       .client = counter_client,
+                       .next_final = each_thread({{.f = "read", .final = true}})};
+  if (options.strict) use_large_deltas(workload);
+  return workload;
 }
 
 /// While all nodes are connected, no read may miss adds that were acknowledged 5 s before.
@@ -61,7 +83,7 @@ CheckResult check_sum_propagation(const History& history, const WorkloadOptions&
 
 WorkloadKind g_counter_kind() {
   return {.name = "g-counter",
-          .make = [](const auto&) { return make_counter(next_g_counter); },
+          .make = [](const auto& options) { return make_counter(options, next_g_counter); },
           .check = check_counter,
           .recognizes =
               [](const Op& op) {
@@ -75,7 +97,7 @@ WorkloadKind g_counter_kind() {
 WorkloadKind pn_counter_kind() {
   return {
       .name = "pn-counter",
-      .make = [](const auto&) { return make_counter(next_pn_counter); },
+      .make = [](const auto& options) { return make_counter(options, next_pn_counter); },
       .check = check_counter,
       .recognizes =
           [](const Op& op) { return op.f == "add" || (op.f == "read" && op.value.is_number()); },

@@ -43,10 +43,16 @@ Client txn_client(const Shape& completed) {
 Workload make_txns(const WorkloadOptions& options, const char* write, const Shape& completed) {
   KeyPool pool(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key);
   const auto max_length = static_cast<std::uint64_t>(options.max_txn_length);
+  const bool reads_first = options.strict && &completed == &register_ops;
   const auto next = [=](int, Random& random) mutable {
     Json txn = Json::array();
     for (std::uint64_t left = 1 + random.below(max_length); left > 0; --left) {
       const KeyPool::Access access = pool.next(random);
+      // The order of a register's versions is known only if their writers have read it first.
+      if (reads_first && access.is_write && left > 1 && random.chance(0.5)) {
+        txn.push_back({"r", access.key, nullptr});
+        --left;
+      }
       if (access.is_write)
         txn.push_back({write, access.key, access.value});
       else
