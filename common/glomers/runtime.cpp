@@ -14,9 +14,12 @@ namespace {
 /// The process checks its input at least this often, so it knows how old a message can be.
 constexpr Time max_sleep = 500ms;
 
-/// The time since the first call.
+inline namespace shared_by_nodes {  // see "Static variables" in README.md
+const auto start = std::chrono::steady_clock::now();
+}
+
+/// The time since the program started.
 Time now() {
-  static const auto start = std::chrono::steady_clock::now();
   return std::chrono::steady_clock::now() - start;
 }
 
@@ -57,7 +60,8 @@ int wait_for_input(const Node& node) {
 /// Runs the node until its input ends.
 void run(Node& node) {
   std::string input;
-  static char buffer[1 << 20];  // as large as a pipe can be, so that a read takes all there is
+  std::string buffer(1 << 20,
+                     '\0');  // as large as a pipe can be, so that a read takes all there is
   // The process may have been stopped while messages arrived. All that is known is that they
   // arrived after the last poll of the input.
   Time last_poll{0};
@@ -66,10 +70,10 @@ void run(Node& node) {
     const int ready = wait_for_input(node);
     if (ready > 0) {
       poll_time = now();
-      const ssize_t size = read(STDIN_FILENO, buffer, sizeof buffer);
+      const ssize_t size = read(STDIN_FILENO, buffer.data(), buffer.size());
       if (size <= 0 && input.empty()) return;
       // The last line may lack its newline.
-      input += size > 0 ? std::string_view(buffer, static_cast<std::size_t>(size)) : "\n";
+      input += size > 0 ? std::string_view(buffer.data(), static_cast<std::size_t>(size)) : "\n";
       handle_lines(node, input, last_poll);
     }
     if (ready >= 0) last_poll = poll_time;

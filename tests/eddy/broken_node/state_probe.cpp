@@ -1,0 +1,40 @@
+// Tiny modules for the tests of module_state(), each with one kind of state. CMake defines a macro
+// with its name.
+
+#if defined(FUNCTION_LOCAL)
+static int count() {
+  static int calls = 0;
+  return ++calls;
+}
+#elif defined(INLINE_MEMBER)
+struct Counter {
+  inline static int calls = 1;
+};
+static int count() {
+  return ++Counter::calls;
+}
+#elif defined(THREAD_LOCAL)
+static int count() {
+  thread_local int calls = 0;
+  return ++calls;
+}
+#elif defined(RAND)
+extern "C" int rand();
+static int count() {
+  return rand();
+}
+#elif defined(SHARED)
+namespace shared_by_nodes {
+int calls = 0;
+}
+static int count() {
+  return ++shared_by_nodes::calls;
+}
+#endif
+
+static int glomers_local_symbol() {
+  return count();
+}
+
+extern "C"
+    __attribute__((visibility("default"))) int (*const glomers_module)() = glomers_local_symbol;
