@@ -1,9 +1,9 @@
 #include <poll.h>
+#include <sys/random.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
-#include <random>
 #include <stdexcept>
 
 #include "glomers/node.hpp"
@@ -24,8 +24,10 @@ Time now() {
 }
 
 Node::Options node_options() {
-  std::random_device random;
-  return {.seed = std::uint64_t{random()} << 32 | random(),
+  // Not std::random_device: it may ask the processor, which eddy cannot make repeatable.
+  std::uint64_t seed = 0;
+  ensure(getentropy(&seed, sizeof seed) == 0, "the system provides random numbers");
+  return {.seed = seed,
           .wall_clock_offset = std::chrono::system_clock::now().time_since_epoch() - now(),
           .log_sink = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }};
 }
