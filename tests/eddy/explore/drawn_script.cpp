@@ -126,7 +126,8 @@ ClientScript example_script(const TestOptions& options) {
   ClientScript example;
   std::set<std::string> names;
   for (const ScriptedOperation& each : drawn_script(first_seed, count))
-    if (names.insert(each.invocation.f).second || example.size() < 2) example.push_back(each);
+    if (names.insert(each.invocation.f).second || example.size() < 2)
+      example.push_back({example.size() == 1 ? each.thread : 0, each.invocation});
   return example;
 }
 
