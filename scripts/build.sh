@@ -13,7 +13,8 @@ scripts/setup.sh
 # A directory that `cmake -B build` has configured keeps its generator and settings. One that was
 # configured without eddy gets it now.
 if [[ ! -e $directory/CTestTestfile.cmake ]]; then
-  CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja} cmake --preset "$preset"
+  ! command -v ninja >/dev/null || export CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja}
+  cmake --preset "$preset"
 elif grep -qE '^GLOMERS_(EDDY|TESTS):BOOL=(OFF|0|NO|FALSE)' "$directory/CMakeCache.txt"; then
   cmake -B "$directory" -DGLOMERS_EDDY=ON -DGLOMERS_TESTS=ON
 fi

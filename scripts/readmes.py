@@ -14,7 +14,7 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-LEFT_OUT = re.compile(r"(maelstrom|cmake|scripts/(run_all|test)\.sh)\b")
+LEFT_OUT = re.compile(r"(maelstrom|cmake|ctest|scripts/(build|new_node|run_all|test)\.sh)\b")
 PARTS = re.compile(r"^<!-- (?:fails|status (\d+)) -->$|^```(sh|text)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
 

@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # setup.sh [PACKAGE...]: installs what the build needs and this machine lacks, and these packages, by their
 # names in Debian. For Debian, Ubuntu, and macOS with Homebrew. Prints nothing if there is nothing to do.
+# With GLOMERS_INSTALL=no it installs nothing.
 set -euo pipefail
+[[ ${GLOMERS_INSTALL:-} != no ]] || exit 0
 
 packages=("$@")
 need() { # package, program or header that it brings
@@ -20,11 +22,18 @@ if [[ $(uname) == Darwin ]]; then
   xcode-select -p >/dev/null || { echo "setup: there is no compiler: xcode-select --install" >&2 && exit 1; }
 else
   need g++ c++
+  need make make
   need zlib1g-dev zlib.h
 fi
 ((${#packages[@]} > 0)) || exit 0
 
 echo "setup: installing ${packages[*]}" >&2
+if [[ $(uname) != Darwin ]] && ((EUID != 0)); then
+  cat >&2 <<END
+setup: this runs 'sudo apt-get install'. To do without, press Ctrl-C and run the command again with GLOMERS_INSTALL=no.
+       You then need a C++20 compiler, CMake, make and Python; CMake downloads the libraries that it does not find.
+END
+fi
 if [[ $(uname) == Darwin ]]; then
   for i in "${!packages[@]}"; do
     case ${packages[i]} in
@@ -46,4 +55,4 @@ apt_get() {
 # The package lists are fetched only if those on this machine are missing or too old.
 install=(install --no-install-recommends "${packages[@]}")
 apt_get "${install[@]}" || { apt_get update && apt_get "${install[@]}"; } ||
-  { echo "setup: install these packages: ${packages[*]}" >&2 && exit 1; }
+  { echo "setup: that failed. As root, run: apt-get install ${packages[*]}" >&2 && exit 1; }

@@ -16,7 +16,11 @@ fails_with() { # text, argument...
 }
 fails_with "new_node.sh NAME: "
 fails_with "lower-case" My-Node
-fails_with "echo/ exists already" echo
+fails_with "echo/ already exists" echo
+cp CMakeLists.txt CMakeLists.before
+fails_with "Choose another name" lin_kv  # an example
+[[ ! -e lin_kv ]]
+cmp CMakeLists.txt CMakeLists.before
 
 scripts/new_node.sh two_words
 cmake -B build
