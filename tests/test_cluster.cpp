@@ -29,9 +29,9 @@ TestCluster::TestCluster(std::size_t node_count, const Install& install, std::ui
       network_(loop_, choices_, eddy::Network::Delivery::ideal),
       cluster_(loop_, network_, node_ids(node_count),
                [&](const std::string& id, eddy::NodeHost::OnMessage on_message) {
-                 return std::make_unique<eddy::SimulatedHost>(
-                     loop_, random_.split(), install, id, eddy::NodeLog::Options(),
-                     std::move(on_message), eddy::Latency{}, &observer_);
+                 return std::make_unique<eddy::SimulatedHost>(loop_, random_.split(), install, id,
+                                                              eddy::NodeLog::Options(),
+                                                              std::move(on_message));
                }) {
   eddy::add_services(network_, random_.split());
   network_.add(client_id, eddy::Network::Role::client, [this](const auto& m) { receive(m); });

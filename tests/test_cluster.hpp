@@ -20,7 +20,7 @@ const Program& solution(const std::string& challenge);
 
 /// Nodes n0, n1, ... and Maelstrom's services in eddy's simulated network, for tests that say what
 /// happens when. The same calls with the same seed give the same run. Throws eddy::NodeFailure if a
-/// node breaks an invariant, or if replicated logs contradict each other.
+/// node breaks an invariant.
 ///
 ///   TestCluster c(3, node_program());
 ///   c.cut("n0", "n1");
@@ -58,6 +58,8 @@ class TestCluster {
   void heal() { network_.faults().cut.clear(); }
   eddy::LinkFaults& faults() { return network_.faults(); }
 
+  void kill(const std::string& id) { cluster_.kill(id); }
+
   /// Replaces the node with a new one that knows nothing, and whose wall clock may be wrong by ten
   /// seconds. Messages under way to it will arrive.
   void restart(const std::string& id);
@@ -79,7 +81,6 @@ class TestCluster {
   eddy::VirtualLoop loop_;
   std::shared_ptr<eddy::RandomChoices> choices_;
   eddy::Network network_;
-  eddy::LogChecker observer_;
   eddy::Cluster cluster_;
   std::int64_t last_ask_ = 0;
   std::int64_t awaited_ = 0;  ///< its reply ends the loop

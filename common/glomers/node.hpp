@@ -12,7 +12,6 @@
 
 #include "glomers/body.hpp"
 #include "glomers/ensure.hpp"
-#include "glomers/log_observer.hpp"
 #include "glomers/message.hpp"
 #include "glomers/program.hpp"  // so that a node needs to include only this header
 #include "glomers/random.hpp"
@@ -107,6 +106,7 @@ class Node {
   const std::string& id() const { return id_; }
   const std::vector<std::string>& ids() const { return ids_; }  ///< of all nodes of the cluster
   std::size_t index() const { return index_; }                  ///< this node's position in ids()
+  bool is_node(const std::string& id) const;                    ///< as opposed to a client
 
   Time now() const { return now_; }
   Time wall_clock() const { return now_ + options_.wall_clock_offset; }  ///< since 1970
@@ -115,16 +115,8 @@ class Node {
   /// Keeps an object of the application for as long as the node lives.
   void keep(std::shared_ptr<void> object) { kept_.push_back(std::move(object)); }
 
-  // For the replication engine.
-
-  /// The message that is being handled; null in a timer.
-  const Message* current_request() const { return current_request_; }
-
   /// Calls f as if it were the handler of this message, or a timer if it is null.
   void run_as_handler(const Message* request, const std::function<void()>& f);
-
-  /// Null unless a simulator or a test observes the cluster.
-  LogObserver* observer() const { return options_.observer; }
 
   // For the host.
 
@@ -132,7 +124,6 @@ class Node {
     std::uint64_t seed = 0;     ///< of random(); different each time a node starts
     Time wall_clock_offset{0};  ///< time since 1970 minus the host's clock
     std::function<void(const std::string& line)> log_sink = nullptr;
-    LogObserver* observer = nullptr;
   };
 
   explicit Node(Options options) : options_(std::move(options)), random_(options_.seed) {}
@@ -169,7 +160,6 @@ class Node {
   };
 
   bool initialized() const { return !id_.empty(); }
-  bool is_node(const std::string& id) const;
   void set_time(Time now);
   void handle(const Message& message);
   void handle_init(const Message& message);

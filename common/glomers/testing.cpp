@@ -32,9 +32,9 @@ std::int64_t TestNode::ask(Json body, const std::string& client) {
 }
 
 Json TestNode::reply_to(std::int64_t msg_id) const {
-  for (const Message& message : sent_) {
-    if (message.body.value("in_reply_to", std::int64_t{0}) != msg_id) continue;
-    Json body = message.body;
+  for (auto message = sent_.rbegin(); message != sent_.rend(); ++message) {
+    if (message->in_reply_to() != msg_id) continue;
+    Json body = message->body;
     body.erase("in_reply_to");
     return body;
   }

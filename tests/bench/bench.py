@@ -53,9 +53,8 @@ def bench_nodes(build, folder):
 
     for size in (1, 100):
         batches = lines(f"batches-{size}", (
-            ("n1", {"type": "replicate", "incarnation": "1", "sent_at": first + 1,
-                    "holds": {"n1.1": first + size},
-                    "entries": {"n1.1": [first, *range(first, first + size)]}})
+            ("n1", {"type": "replicate", "from": 1, "seq": first // size + 1, "ack": 0, "at": 0,
+                    "logs": [] if first else [1], "entries": [[0, first + 1, *range(first, first + size)]]})
             for first in range(0, count, size)))
         row(f"an entry of the engine, in batches of {size}", us_each("broadcast/broadcast", batches, count), "us")
 

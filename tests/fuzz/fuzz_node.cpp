@@ -2,8 +2,8 @@
 // breaks, and a message that is refused changes nothing.
 //
 // The first line of an input has the node's arguments, separated by blanks. Each other line is a
-// message as the node reads it, or a number of milliseconds that pass. OWN stands for the node's
-// incarnation.
+// message as the node reads it, or a number of milliseconds that pass. OWN stands for the id of the
+// node's own log.
 
 #include <algorithm>
 #include <iterator>
@@ -68,20 +68,20 @@ class Twins {
     compare(first_.take_output(), second_.take_output());
   }
 
-  const std::string& incarnation() const { return incarnation_; }
+  const std::string& own_log() const { return own_log_; }
 
  private:
   void compare(const std::vector<Message>& output, const std::vector<Message>& expected) {
     ensure(text_of(output) == text_of(expected), "a message that is refused changes nothing", "\n",
            text_of(output), "instead of\n", text_of(expected));
     for (const Message& message : output)
-      if (message.type() == "replicate") incarnation_ = message.body.at("incarnation").dump();
+      if (message.type() == "replicate") own_log_ = message.body.at("from").dump();
   }
 
   Subject first_;
   Subject second_;
   std::int64_t last_msg_id_ = 0;
-  std::string incarnation_ = "0";  ///< until the node has told it
+  std::string own_log_ = "0";  ///< until the node has sent it
 };
 
 /// The nodes' states show in their replies to these.
@@ -94,7 +94,7 @@ void run(std::istream& input, const Install& install) {
   Twins twins(install);
   for (std::string line; std::getline(input, line);) {
     for (std::size_t at; (at = line.find("OWN")) != std::string::npos;)
-      line.replace(at, 3, twins.incarnation());
+      line.replace(at, 3, twins.own_log());
     const Json json = Json::parse(line, nullptr, false);
     if (json.is_number()) {
       twins.advance(from_ms(std::clamp(json.get<double>(), 0.0, 10'000.0)));

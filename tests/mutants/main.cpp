@@ -26,6 +26,7 @@ struct Hunt {
   std::uint64_t seeds = 10;
   double max_messages = std::numeric_limits<double>::infinity();  ///< per operation
   bool fuzzes = false;  ///< each seed draws its options, as in `eddy fuzz`
+  double max_bytes = std::numeric_limits<double>::infinity();
   std::string script;
   double long_fault_ms = 1000;
   std::size_t deviations = 1;
@@ -50,6 +51,8 @@ Hunt parse(const std::string& scenario) {
       hunt.seeds = std::stoul(word);
     } else if (name == "max-messages")
       hunt.max_messages = std::stod(word);
+    else if (name == "max-bytes")
+      hunt.max_bytes = std::stod(word);
     else if (name == "script")
       hunt.script = word;
     else if (name == "long-fault")
@@ -71,6 +74,8 @@ std::string sweep(Hunt hunt) {
     std::set<std::string> anomalies = results.anomalies();
     if (results.traffic && results.traffic->messages_per_operation() > hunt.max_messages)
       anomalies.insert("messages");
+    if (results.traffic && results.traffic->bytes_per_operation() > hunt.max_bytes)
+      anomalies.insert("bytes");
     if (anomalies.empty() || results.is_inconclusive()) continue;
     return "seed " + std::to_string(hunt.test.seed) + ": " + eddy::joined(anomalies, ", ");
   }

@@ -12,6 +12,7 @@ using namespace eddy;
 namespace {
 
 using Arguments = std::vector<std::string>;
+using glomers::CrashTolerance;
 
 #if defined(__SANITIZE_ADDRESS__)
 constexpr std::uint64_t seeds = 2;
@@ -48,85 +49,35 @@ void check_passes(TestOptions options, std::uint64_t seed_count = seeds) {
   }
 }
 
-void check_survives(const std::string& workload, const Arguments& arguments, bool survives_kill) {
+void check_survives(const std::string& workload, const Arguments& arguments,
+                    CrashTolerance tolerance) {
   std::vector<std::string> faults = {"partition", "loss", "duplicate", "reorder", "pause", "skew"};
-  if (survives_kill) faults.push_back("kill");
+  if (tolerance != CrashTolerance::none) faults.push_back("crash-stop");
+  if (tolerance == CrashTolerance::durable) faults.push_back("kill");
   for (const std::string& fault : faults) DYNAMIC_SECTION(fault) {
       check_passes(solution_test(workload, fault, arguments));
     }
 }
 
-/// What the nodes held when they sent their last message, as they stated it themselves.
-class Holdings {
- public:
-  void note(const NetworkEvent& event) {
-    const Json& body = event.message.body;
-    if (event.kind != NetworkEvent::Kind::sent || body.value("type", "") != "replicate") return;
-    lengths_[event.message.src] = body["holds"];
-    if (!body.contains("entries")) return;
-    for (const auto& [log, span] : body["entries"].items())
-      for (std::size_t i = 1; i < span.size(); ++i)
-        entries_[log][span[0].get<std::size_t>() + i - 1] = span[i];
-  }
-
-  /// The entries that at least one node held.
-  std::vector<Json> entries() const {
-    std::map<std::string, std::size_t> longest;
-    for (const auto& [node, lengths] : lengths_)
-      for (const auto& [log, length] : lengths.items())
-        longest[log] = std::max(longest[log], length.get<std::size_t>());
-    std::vector<Json> held;
-    for (const auto& [log, length] : longest)
-      for (std::size_t i = 0; i < length; ++i) held.push_back(entries_.at(log).at(i));
-    return held;
-  }
-
- private:
-  std::map<std::string, Json> lengths_;                         ///< by node: a length for each log
-  std::map<std::string, std::map<std::size_t, Json>> entries_;  ///< by log and position
-};
-
-/// The values that were acknowledged and then never read; kafka's as [key, offset, message].
-std::set<Json> lost_values(const History& history) {
-  std::set<Json> acknowledged;
-  std::set<Json> read;
-  for (const Op& op : history) {
-    if (op.type != OpType::ok) continue;
-    if (op.f == "broadcast") acknowledged.insert(op.value);
-    if (op.f == "read") read = op.value.get<std::set<Json>>();
-    if (op.f == "send")
-      acknowledged.insert(Json::array({op.value[0][1], op.value[0][2][0], op.value[0][2][1]}));
-    if (op.f == "poll")
-      for (const auto& [key, messages] : op.value[0][1].items())
-        for (const Json& message : messages)
-          read.insert(Json::array({key, message[0], message[1]}));
-  }
-  for (const Json& value : read) acknowledged.erase(value);
-  return acknowledged;
-}
-
-/// Kills nodes that are not durable. In the end all must have the same data, and nothing is lost
-/// that one of them still holds. Returns how losses show.
-std::set<std::string> anomalies_after_kills(const std::string& workload) {
-  TestOptions options = solution_test(workload, "kill");
+/// Kills nodes that are not durable. In the end all must have the same data. Returns the anomalies
+/// that the losses cause.
+std::set<std::string> anomalies_after_kills(const std::string& workload,
+                                            const Arguments& arguments = {}) {
+  TestOptions options = solution_test(workload, "kill", arguments);
   options.faults = {"kill", "reorder", "loss", "partition"};
   std::set<std::string> anomalies;
   for (options.seed = 1; options.seed <= 60; ++options.seed) {
-    Holdings holdings;
-    Hooks hooks;
-    hooks.on_network_event = [&](const NetworkEvent& event) { holdings.note(event); };
-    const Trial trial = run_trial(options, hooks);
-    INFO(command_line(options) << "\n" << summary(trial.results));
-    CHECK(trial.results.anomalies().count("convergence") == 0);
-    const std::set<Json> lost = lost_values(trial.history);
-    for (const Json& entry : holdings.entries()) {
-      const bool is_message = entry.contains("offset");
-      CHECK(!lost.contains(is_message ? Json::array({entry["key"], entry["offset"], entry["msg"]})
-                                      : entry));
-    }
-    if (!trial.results.is_inconclusive()) anomalies.merge(trial.results.anomalies());
+    const Results results = run_trial(options).results;
+    INFO(command_line(options) << "\n" << summary(results));
+    CHECK(results.anomalies().count("convergence") == 0);
+    if (!results.is_inconclusive()) anomalies.merge(results.anomalies());
   }
   return anomalies;
+}
+
+/// The arguments that make the workload's node durable.
+Arguments durable_mode(const std::string& workload) {
+  return workload == "kafka" ? Arguments{} : Arguments{"--durable"};
 }
 
 /// The operations that began while no fault was on, and how many of these took longer than the
@@ -195,51 +146,48 @@ void check_efficiency(const TestOptions& options, double median_ms, double max_m
 }  // namespace
 
 TEST_CASE("promises of echo") {
-  check_survives("echo", {}, true);
+  check_survives("echo", {}, CrashTolerance::durable);
 }
 TEST_CASE("promises of unique_ids") {
-  check_survives("unique-ids", {}, true);
+  check_survives("unique-ids", {}, CrashTolerance::durable);
 }
 TEST_CASE("promises of broadcast") {
-  check_survives("broadcast", {}, false);
+  check_survives("broadcast", {}, CrashTolerance::survivors);
 }
 TEST_CASE("promises of broadcast --durable") {
-  check_survives("broadcast", {"--durable"}, true);
+  check_survives("broadcast", {"--durable"}, CrashTolerance::durable);
 }
 TEST_CASE("promises of g_counter") {
-  check_survives("g-counter", {}, true);
+  check_survives("g-counter", {}, CrashTolerance::durable);
 }
 TEST_CASE("promises of kafka_log") {
-  check_survives("kafka", {}, false);
+  check_survives("kafka", {}, CrashTolerance::durable);
 }
-TEST_CASE("promises of kafka_log --acks all") {
-  check_survives("kafka", {"--acks", "all"}, false);
-}
-TEST_CASE("promises of kafka_log --durable") {
-  check_survives("kafka", {"--durable"}, true);
+TEST_CASE("promises of kafka_log --acks local") {
+  check_survives("kafka", {"--acks", "local"}, CrashTolerance::none);
 }
 TEST_CASE("promises of txn_rw_register") {
-  check_survives("txn-rw-register", {}, false);
+  check_survives("txn-rw-register", {}, CrashTolerance::survivors);
 }
 TEST_CASE("promises of txn_rw_register --durable") {
-  check_survives("txn-rw-register", {"--durable"}, true);
+  check_survives("txn-rw-register", {"--durable"}, CrashTolerance::durable);
 }
 
 TEST_CASE("durable nodes lose nothing if lin-kv is slow, refuses requests or loses messages") {
   for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
-    TestOptions options = solution_test(workload, "services", {"--durable"});
+    TestOptions options = solution_test(workload, "services", durable_mode(workload));
     options.faults.push_back("kill");
     check_passes(options);
   }
 }
 
-TEST_CASE("nodes that are not durable lose only what died with them", "[.slow]") {
+TEST_CASE("nodes that are not durable converge after kills, but lose operations", "[.slow]") {
   using Kinds = std::set<std::string>;
   CHECK(anomalies_after_kills("broadcast") == Kinds{"lost"});
   // The offsets of lost messages are given out again.
-  CHECK(anomalies_after_kills("kafka") == Kinds{"inconsistent-offsets", "int-poll-skip",
-                                                "lost-write", "nonmonotonic-send", "poll-skip",
-                                                "unseen"});
+  CHECK(
+      anomalies_after_kills("kafka", {"--acks", "local"}) ==
+      Kinds{"inconsistent-offsets", "int-poll-skip", "lost-write", "nonmonotonic-send", "unseen"});
   CHECK(anomalies_after_kills("txn-rw-register") == Kinds{"causality"});
 }
 
@@ -256,7 +204,7 @@ TEST_CASE("operations succeed again soon after any fault", "[.slow]") {
   for (const char* fault : {"services", "loss", "one-way", "pause", "kill"}) {
     check_recovers("g-counter", fault);
     for (const char* workload : {"broadcast", "kafka", "txn-rw-register"})
-      check_recovers(workload, fault, {"--durable"});
+      check_recovers(workload, fault, durable_mode(workload));
   }
 }
 

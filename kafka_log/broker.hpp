@@ -1,0 +1,57 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "glomers/node.hpp"
+
+namespace kafka {
+
+using glomers::Json;
+using Offset = std::int64_t;
+using Offsets = std::map<std::string, Offset>;  ///< by key
+
+/// This node's copy of the log of one key.
+struct Partition {
+  std::map<Offset, Json> messages;
+  Offset high_watermark = 0;  ///< the messages below it are final, and polls may return them
+};
+
+struct State {
+  std::map<std::string, Partition> partitions;  ///< by key
+  Offsets committed;
+};
+
+/// Assigns offsets, and replicates messages and commits.
+class Broker {
+ public:
+  virtual ~Broker() = default;
+
+  /// Appends a message to the key's log, and calls back with its offset.
+  virtual void send(const std::string& key, const Json& msg, std::function<void(Offset)> done) = 0;
+
+  /// Raises committed offsets. Offsets that are already as high stay as they are.
+  virtual void commit(Offsets offsets, std::function<void()> done) = 0;
+
+  /// Calls back with this node's state.
+  virtual void read(std::function<void(const State&)> done) = 0;
+
+ protected:
+  bool is_committed(const std::string& key, Offset offset) const {
+    const auto found = state_.committed.find(key);
+    return found != state_.committed.end() && found->second >= offset;
+  }
+
+  State state_;
+};
+
+/// Stores everything in lin-kv before acknowledging it. Offsets are dense.
+std::shared_ptr<Broker> make_durable_broker(glomers::Node& node);
+
+/// Acknowledges at once, from memory. A message becomes visible when all nodes hold it.
+std::shared_ptr<Broker> make_leaderless_broker(glomers::Node& node);
+
+}  // namespace kafka
