@@ -1,20 +1,9 @@
 // The host of a node whose processes the tracer runs.
 
-#include <fstream>
-
 #include "tests/eddy/traced/tracer.hpp"
-#include "tests/process.hpp"
 
 namespace eddy {
 namespace {
-
-/// Whether this is a C++ program that takes random numbers from the processor.
-bool uses_random_device(const std::string& program) {
-  std::string symbols(1 << 20, '\0');  // the names of functions in libraries are at its beginning
-  std::ifstream(program, std::ios::binary)
-      .read(symbols.data(), static_cast<std::streamsize>(symbols.size()));
-  return symbols.find("_ZNSt13random_device") != std::string::npos;
-}
 
 class TracedHost : public ProcessHost {
  public:
@@ -22,9 +11,9 @@ class TracedHost : public ProcessHost {
              const std::string& id, const NodeLog::Options& log, OnMessage on_message,
              bool power_fails)
       : ProcessHost(tracer, command, id, log, std::move(on_message)),
-        program_(command.front()),
         tracer_(tracer),
         node_(*this, random) {
+    node_.folder = folder() / "";
     if (power_fails) node_.disk = std::make_unique<Disk>(folder());
     tracer_.add(node_);
   }
@@ -42,18 +31,21 @@ class TracedHost : public ProcessHost {
   void resume() override { node_.paused = false; }
   void set_clock_rate(double rate) override { node_.clock.set_rate(rate, tracer_.now()); }
   std::vector<std::string> lose_unsynced() override {
-    return node_.disk->lose_unsynced(node_.random);
+    std::vector<std::string> changed;
+    node_.use_disk([&](Disk& disk) { changed = disk.lose_unsynced(node_.random); });
+    return changed;
   }
   void deliver(const Message& message) override {
     ProcessHost::deliver(message);
     write_input();
   }
   std::string note() const override {
+    if (!node_.outside_file.empty())
+      return "wrote to " + node_.outside_file + ", outside its directory: " +
+             (node_.disk ? "power failures do not affect that file, and " : "") +
+             "other nodes and seeds see the same file, so the same seed may give another run";
     if (!node_.nondeterminism.empty())
       return node_.nondeterminism + ", so the same seed may give another run";
-    if (uses_random_device(program_))
-      return "uses std::random_device, which asks the processor for random numbers, so the same "
-             "seed may give another run: std::random_device(\"/dev/urandom\") repeats them";
     if (node_.was_slowed_down)
       return "printed without a pause, so eddy slowed it down: leave out --simulate for full speed";
     return ProcessHost::note();
@@ -61,8 +53,7 @@ class TracedHost : public ProcessHost {
 
  private:
   pid_t start_process(const std::vector<std::string>& command, Streams streams) override {
-    const pid_t pid = tracer_.fork_process(node_, program_, folder());
-    if (pid < 0) throw_errno("fork");
+    const pid_t pid = tracer_.fork_process(node_, command.front());
     if (pid == 0) execute(command, streams);
     return pid;
   }
@@ -85,7 +76,6 @@ class TracedHost : public ProcessHost {
     ProcessHost::read_log();
   }
 
-  std::string program_;
   Tracer& tracer_;
   TracedNode node_;
 };

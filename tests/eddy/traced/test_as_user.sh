@@ -1,0 +1,13 @@
+#!/bin/sh
+# test_as_user.sh PROGRAM ARGUMENT...: runs a test without root's privileges.
+# Exits with 77 (skipped) if the caller is not root, or cannot become another user.
+[ "$(id -u)" = 0 ] || exit 77
+unset TMPDIR
+export HOME=/nonexistent
+# The second way keeps access to a build under /root.
+for become in "setpriv --reuid=65534 --regid=65534 --clear-groups" \
+  "unshare --map-user=65534 --map-group=65534"; do
+  # shellcheck disable=SC2086
+  if $become test -x "$1"; then exec $become "$@"; fi
+done
+exit 77
