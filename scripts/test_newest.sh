@@ -7,7 +7,7 @@ cd "$(dirname "$0")/.."
 [[ $* =~ ^((clang|gcc) ?)+$ ]] || { sed -n '2,3s/^# //p' "$0" >&2 && exit 254; }
 
 # The versions are pinned, so that this test cannot begin to fail without a commit.
-packages=(clangxx=23.1.3 libcxx-devel=22.1.2 gxx=14.3.0 cmake=4.4.4 nlohmann_json=3.12.0 fmt=12.2.0 catch2=3.16.0 zlib=1.3.1)
+packages=(clangxx=23.1.3 libcxx-devel=22.1.2 gxx=14.4.0 cmake=4.4.4 nlohmann_json=3.12.0 fmt=12.2.0 catch2=3.16.0 zlib=1.3.2)
 prefix=${XDG_CACHE_HOME:-$HOME/.cache}/glomers/newest-$(cksum <<<"${packages[*]}" | cut -d' ' -f1)
 if [[ ! -e $prefix/installed ]]; then
   rm -rf "$prefix"
@@ -30,7 +30,7 @@ import concurrent.futures, json, os, subprocess, sys
 
 # The mutants are generated from sources that are checked already.
 units = [unit for unit in json.load(open(sys.argv[1])) if "/mutant_" not in unit["file"]]
-check = lambda unit: subprocess.call(unit["command"] + " -fsyntax-only", shell=True, cwd=unit["directory"])
+check = lambda unit: subprocess.call(unit["command"].replace(" -c ", " -fsyntax-only "), shell=True, cwd=unit["directory"])
 with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
     failed = sum(status != 0 for status in pool.map(check, units))
 print(f"{len(units) - failed} of {len(units)} units compile")

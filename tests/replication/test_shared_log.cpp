@@ -49,7 +49,7 @@ struct LogFollower : TestNode {
 };
 
 Json group_message(int slot, const Json& batch) {
-  return {{"type", "group"}, {"slot", slot}, {"batches", Json::array({batch})}};
+  return {{"type", "group"}, {"slot", slot}, {"epoch", 0}, {"batches", Json::array({batch})}};
 }
 
 }  // namespace
@@ -146,6 +146,16 @@ TEST_CASE("groups are applied in order, and a batch that two groups contain is a
   CHECK(t.request(get_list).at("list").empty());
   t.deliver("n2", group_message(0, {"s", 1, "a"}));
   CHECK(t.request(get_list).at("list") == Json({"a", "b", "c"}));
+}
+
+TEST_CASE("a group that a crashed node left behind an empty slot does not take effect later") {
+  LogFollower t;
+  t.deliver("n2", group_message(1, {"s", 1, "abandoned"}));
+  t.advance(10s);
+  const std::int64_t id = t.ask(push("new"));
+  t.advance(1s);
+  CHECK(t.reply_to(id).at("position") == 0);
+  CHECK(t.request(get_list).at("list") == Json({"new"}));
 }
 
 TEST_CASE("a group that waited for a restarted node does not pass for the end of the log") {

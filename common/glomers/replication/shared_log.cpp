@@ -9,6 +9,7 @@ namespace {
 constexpr std::int64_t max_width = 64;
 constexpr std::size_t min_bytes_between_snapshots = 64 * 1024;
 constexpr Time max_linger = 100ms;
+constexpr Time min_pause = 3s;
 constexpr Time max_staleness = 100ms;
 
 std::string slot_key(std::int64_t slot) {
@@ -52,6 +53,7 @@ void SharedLog::on_forward(const Message& message) {
 void SharedLog::on_group(const Message& message) {
   check_sender(message);
   const std::int64_t slot = read_uint53(message.body.at("slot"), "slot");
+  const std::int64_t epoch = read_uint53(message.body.at("epoch"), "epoch");
   const Json& batches = message.body.at("batches");
   if (!batches.is_array()) throw_type_error("batches", "an array", batches);
   for (const Json& batch : batches) check_batch(batch);
@@ -60,7 +62,7 @@ void SharedLog::on_group(const Message& message) {
   // A node that is still looking for the end of the log cannot tell new groups from delayed ones.
   if (slot == length_ && activity_ != Activity::reading) up_to_date_at_ = node_.now();
   min_length_ = std::max(min_length_, slot + 1);
-  learn(slot, {{"leader", message.src}, {"batches", batches}});
+  learn(slot, {{"leader", message.src}, {"epoch", epoch}, {"batches", batches}});
   step();
 }
 
@@ -132,10 +134,15 @@ void SharedLog::forward_batch() {
 
 /// Tries to write the next slot. A node that loses the race tries twice as many slots the next
 /// time; otherwise a node that is closer to lin-kv could starve it.
+///
+/// If it crashes meanwhile, it may leave a group behind an empty slot. A node's first write after a
+/// pause begins a new epoch, so that such a group does not take effect long after the crash.
 void SharedLog::write_group() {
   ensure(activity_ == Activity::idle, "one operation on the log is in progress at a time");
   activity_ = Activity::writing;
-  Json group = {{"leader", node_.id()}, {"batches", Json::array()}};
+  const bool has_paused = std::exchange(wrote_at_, node_.now()) + min_pause < node_.now();
+  const std::int64_t epoch = has_paused && write_width_ == 1 ? epoch_ + 1 : epoch_;
+  Json group = {{"leader", node_.id()}, {"epoch", epoch}, {"batches", Json::array()}};
   for (const auto& [session, batch] : to_write_) group["batches"].push_back(batch);
 
   struct Attempt {
@@ -166,18 +173,21 @@ void SharedLog::write_group() {
   }
 }
 
-void SharedLog::announce(std::int64_t slot, const Json& group) {
+void SharedLog::announce(std::int64_t slot, Json group) {
+  group.erase("leader");
+  group.update({{"type", "group"}, {"slot", slot}});
   for (const std::string& id : node_.ids())
-    if (id != node_.id())
-      node_.send(id, {{"type", "group"}, {"slot", slot}, {"batches", group["batches"]}});
+    if (id != node_.id()) node_.send(id, group);
 }
 
 /// Saves a snapshot if the log has grown by the size of the last one. So snapshots cost about as
 /// many bytes as the log itself. A delayed write may replace a newer snapshot, which is harmless.
 void SharedLog::save_snapshot() {
   if (bytes_since_snapshot_ < std::max(min_bytes_between_snapshots, snapshot_bytes_)) return;
-  const Json snapshot = {
-      {"length", length_}, {"sessions", last_applied_}, {"state", options_.save()}};
+  const Json snapshot = {{"length", length_},
+                         {"epoch", epoch_},
+                         {"sessions", last_applied_},
+                         {"state", options_.save()}};
   snapshot_bytes_ = to_text(snapshot).size();
   bytes_since_snapshot_ = 0;
   store_.write("snapshot", snapshot, [](const RpcResult&) {});
@@ -191,6 +201,7 @@ void SharedLog::load_snapshot() {
     if (snapshot.ok() && snapshot.get().at("length") > length_) {
       ensure(batch_.is_null(), "a snapshot skips none of this node's commands");
       length_ = snapshot.get().at("length");
+      epoch_ = snapshot.get().at("epoch");
       snapshot.get().at("sessions").get_to(last_applied_);
       options_.load(snapshot.get().at("state"));
       snapshot_bytes_ = to_text(snapshot.get()).size();
@@ -241,6 +252,8 @@ void SharedLog::learn(std::int64_t slot, const Json& group) {
     leader_ = next.mapped().at("leader");
     applied_at_ = node_.now();
     bytes_since_snapshot_ += to_text(next.mapped()).size();
+    if (next.mapped().at("epoch") < epoch_) continue;
+    epoch_ = next.mapped().at("epoch");
     for (const Json& batch : next.mapped().at("batches")) apply_batch(batch);
   }
 }

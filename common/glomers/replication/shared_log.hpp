@@ -68,7 +68,7 @@ class SharedLog {
   void send_commands();
   void forward_batch();
   void write_group();
-  void announce(std::int64_t slot, const Json& group);
+  void announce(std::int64_t slot, Json group);
   void fetch(std::int64_t count);
   void load_snapshot();
   void save_snapshot();
@@ -85,11 +85,12 @@ class SharedLog {
   Kv store_;
   Time rtt_ = 200ms;  ///< to lin-kv
 
-  // The log. A group is {"leader": id, "batches": [[session, number, command, ...], ...]}.
+  // The log. A group is {"leader": id, "epoch": 3, "batches": [[session, number, command, ...]]}.
   std::int64_t length_ = 0;                           ///< the number of applied slots
   std::map<std::int64_t, Json> later_groups_;         ///< by slot: known, but behind a gap
   std::map<std::string, std::int64_t> last_applied_;  ///< by session: the number of a batch
   std::string leader_;
+  std::int64_t epoch_ = 0;  ///< groups of earlier epochs are skipped
   Time applied_at_ = long_ago;
   std::size_t snapshot_bytes_ = 0;
   std::size_t bytes_since_snapshot_ = 0;
@@ -108,6 +109,7 @@ class SharedLog {
   std::map<std::string, Json> to_write_;  ///< batches, by session
   std::int64_t write_width_ = 1;          ///< the number of slots that the next write tries
   std::int64_t min_length_ = 0;           ///< the log is known to extend this far
+  Time wrote_at_ = long_ago;
   Time up_to_date_at_ = long_ago;
   std::multimap<Time, std::function<void()>> readers_;  ///< by the oldest state that they accept
   TimerId linger_timer_ = {};
