@@ -51,7 +51,8 @@ class Broker {
 /// Stores everything in lin-kv before acknowledging it. Offsets are dense.
 std::shared_ptr<Broker> make_durable_broker(glomers::Node& node);
 
-/// Acknowledges at once, from memory. A message becomes visible when all nodes hold it.
+/// Acknowledges at once, from memory. A message becomes visible when every node has promised to
+/// assign only greater offsets.
 std::shared_ptr<Broker> make_leaderless_broker(glomers::Node& node);
 
 }  // namespace kafka

@@ -73,6 +73,8 @@ class LeaderlessBroker : public Broker {
       if (!started_.insert(entry.author).second) replica_.fence(entry.author);
       replica_.append({{"welcome", entry.id.log}});
     } else if (value.contains("welcome")) {
+      // Each process of a node welcomes every log, but one welcome is enough.
+      welcomes_[{entry.author, value["welcome"]}].merge(entry.id, entry.id, replica_);
       if (value["welcome"] == replica_.own_log()) on_welcome(entry.author);
     } else if (value.contains("msg")) {
       state_.partitions[value["key"]].messages.emplace(value["offset"], value["msg"]);
@@ -116,6 +118,7 @@ class LeaderlessBroker : public Broker {
   Node& node_;
   std::map<std::string, Key> keys_;
   std::set<NodeIndex> started_;
+  std::map<std::pair<NodeIndex, Json>, MaxRegister<EntryId>> welcomes_;  ///< by author and log
   std::set<NodeIndex> welcomed_by_;
   bool is_serving_ = false;
   Replica replica_;

@@ -25,6 +25,7 @@ void install_list(Node& node) {
                                .load = [list](const Json& state) { *list = state; }});
   node.on("push", [&node, log](const Message& request) {
     log->submit(request.body.at("value"), [&node, request](const Json& position) {
+      if (request.body.at("value") == "throw") throw std::runtime_error("as requested");
       node.reply(request, {{"type", "push_ok"}, {"position", position}});
     });
   });
@@ -130,6 +131,40 @@ TEST_CASE("a busy node does not starve one that competes with it for slots") {
   for (const std::int64_t id : asked) CHECK(c.reply_to(id).contains("position"));
 }
 
+TEST_CASE("a busy leader does not starve a follower whose batch was lost") {
+  TestCluster c(2, install_list);
+  c.set_latency(30ms);  // n1 overestimates the round-trip time
+  c.request("n1", get_list);
+  c.set_latency(5ms);
+  c.request("n0", get_list);
+  c.cut_one_way("n1", "n0");
+  const std::int64_t id = c.ask("n1", push("rare"));
+  for (int i = 0; i < 600; ++i) {
+    c.ask("n0", push("busy"));
+    c.run_for(5ms);
+  }
+  CHECK(c.reply_to(id).contains("position"));
+}
+
+TEST_CASE("after a pause, the groups that have waited do not pass for the end of the log") {
+  TestCluster c(2, install_list);
+  c.request("n1", get_list);
+  c.pause("n1");
+  for (int i = 0; i < 30; ++i) c.request("n0", push("x"));
+  c.run_for(10s);
+  c.resume("n1");
+  c.run_for(10ms);
+  CHECK(c.request("n1", get_list).at("list").size() == 30);
+}
+
+TEST_CASE("a callback that throws does not stop the log") {
+  TestNode t(install_list);
+  t.use("lin-kv", eddy::lin_kv());
+  t.init("n0", {"n0"});
+  t.ask(push("throw"));
+  CHECK(t.request(push("next")).at("position") == 1);
+}
+
 TEST_CASE("a restarted node reads a snapshot instead of the whole log") {
   TestCluster c(1, install_list);
   for (int i = 0; i < 1000; ++i) c.request("n0", push(std::string(80, 'x')));
@@ -176,6 +211,9 @@ TEST_CASE("a malformed message from a peer is refused whole") {
     CHECK(error_code(t.request({{"type", "forward"}, {"batch", batch}}, "n2")) ==
           ErrorCode::malformed_request);
   }
+  Json deep = {"s", 1, "a"};
+  for (int i = 0; i < 490; ++i) deep[2] = Json::array({std::move(deep[2])});
+  CHECK(t.request(group_message(0, deep), "n0").at("text") == "field 'batch' is nested too deeply");
   const Json good = {"s", 1, "a"};
   CHECK(error_code(t.request(group_message(-1, good), "n0")) == ErrorCode::malformed_request);
   CHECK(error_code(t.request(group_message(0, good), "c1")) == ErrorCode::not_supported);

@@ -8,6 +8,7 @@ namespace {
 /// The maximum number of slots that are read or written at the same time.
 constexpr std::int64_t max_width = 64;
 constexpr std::size_t min_bytes_between_snapshots = 64 * 1024;
+constexpr int max_batch_depth = 450;  ///< above that of requests, below what nodes can parse
 constexpr Time max_linger = 100ms;
 constexpr Time min_pause = 3s;
 constexpr Time max_staleness = 100ms;
@@ -36,7 +37,7 @@ void SharedLog::submit(Json command, Done done) {
 }
 
 void SharedLog::read(std::function<void()> done) {
-  readers_.emplace(node_.now() - max_staleness - 2 * rtt_, std::move(done));
+  readers_.emplace(oldest_fresh_time(), std::move(done));
   step();
 }
 
@@ -59,8 +60,8 @@ void SharedLog::on_group(const Message& message) {
   for (const Json& batch : batches) check_batch(batch);
 
   suspects_.erase(message.src);
-  // A node that is still looking for the end of the log cannot tell new groups from delayed ones.
-  if (slot == length_ && activity_ != Activity::reading) up_to_date_at_ = node_.now();
+  // After a pause or a restart, the group may have waited for a long time.
+  if (slot == length_ && up_to_date_at_ >= oldest_fresh_time()) up_to_date_at_ = node_.now();
   min_length_ = std::max(min_length_, slot + 1);
   learn(slot, {{"leader", message.src}, {"epoch", epoch}, {"batches", batches}});
   step();
@@ -74,6 +75,7 @@ void SharedLog::check_sender(const Message& message) const {
 void SharedLog::check_batch(const Json& batch) const {
   if (!batch.is_array() || batch.size() < 3 || !batch[0].is_string())
     throw_malformed("batch", "must be [session, number, command, ...]");
+  if (is_deeper_than(max_batch_depth, batch)) throw_malformed("batch", "is nested too deeply");
   const std::int64_t number = read_uint53(batch[1], "batch");
   if (batch[0] == session_ && number > last_applied(session_) && batch != batch_)
     throw_malformed("batch", "is in this node's session, but this node did not send it");
@@ -85,8 +87,9 @@ void SharedLog::check_batch(const Json& batch) const {
 /// Serves the readers that can be served, and starts the next operation on the log.
 void SharedLog::step() {
   while (!readers_.empty() && readers_.begin()->first <= up_to_date_at_)
-    readers_.extract(readers_.begin()).mapped()();
-  if (activity_ == Activity::idle && length_ < min_length_) fetch(2);
+    node_.run_as_handler(nullptr, readers_.extract(readers_.begin()).mapped());
+  if (activity_ == Activity::idle && length_ < min_length_)
+    fetch(std::min(2 * write_width_, max_width));
   send_commands();
   if (activity_ == Activity::idle && !readers_.empty()) fetch(1);
 }
@@ -95,20 +98,24 @@ void SharedLog::step() {
 void SharedLog::send_commands() {
   const bool has_new_batch = !waiting_.empty() && batch_.is_null();
   if (to_write_.empty()) write_width_ = 1;
-  if (!has_new_batch && to_write_.empty()) return;
+  if (!has_new_batch && to_write_.empty()) {
+    send_at_ = never;
+    return;
+  }
 
   const bool writes = leader_ == node_.id() || suspects_.contains(leader_) || !to_write_.empty();
   const bool knows_leader = up_to_date_at_ != long_ago;
   if (writes ? activity_ != Activity::idle : !knows_leader) return;
 
-  Time due = applied_at_ + linger();
-  // The last group has to reach the followers, and their next batches have to come back.
-  if (writes && node_.ids().size() > 1) due += rtt_ + 1ms;
+  // The leader also waits for its last group to reach the followers, and for their next batches.
+  const bool has_followers = leader_ == node_.id() && node_.ids().size() > 1;
+  send_at_ = std::min(send_at_, applied_at_ + linger() + (has_followers ? rtt_ + 1ms : 0ms));
   node_.cancel(linger_timer_);
-  if (node_.now() < due) {
-    linger_timer_ = node_.after(due - node_.now(), [this] { step(); });
+  if (node_.now() < send_at_) {
+    linger_timer_ = node_.after(send_at_ - node_.now(), [this] { step(); });
     return;
   }
+  send_at_ = never;
 
   if (has_new_batch) {
     batch_ = Json::array({session_, last_applied(session_) + 1});
@@ -132,7 +139,7 @@ void SharedLog::forward_batch() {
   });
 }
 
-/// Tries to write the next slot. A node that loses the race tries twice as many slots the next
+/// Tries to write the next slot. A node that loses the race tries four times as many slots the next
 /// time; otherwise a node that is closer to lin-kv could starve it.
 ///
 /// If it crashes meanwhile, it may leave a group behind an empty slot. A node's first write after a
@@ -147,7 +154,7 @@ void SharedLog::write_group() {
 
   struct Attempt {
     Json group;
-    std::int64_t replies_missing;
+    std::int64_t pending_replies;
     bool has_won = false;
   };
   const auto attempt = std::make_shared<Attempt>(Attempt{std::move(group), write_width_});
@@ -161,8 +168,8 @@ void SharedLog::write_group() {
         learn(slot, attempt->group);
       }
       min_length_ = std::max(min_length_, slot + 1);
-      if (--attempt->replies_missing > 0) return;
-      write_width_ = attempt->has_won ? 1 : std::min(2 * write_width_, max_width);
+      if (--attempt->pending_replies > 0) return;
+      write_width_ = attempt->has_won ? 1 : std::min(4 * write_width_, max_width);
       if (attempt->has_won) save_snapshot();
       activity_ = Activity::idle;
       step();
@@ -206,7 +213,7 @@ void SharedLog::load_snapshot() {
       options_.load(snapshot.get().at("state"));
       snapshot_bytes_ = to_text(snapshot.get()).size();
       later_groups_.clear();
-      to_write_.clear();  // their nodes write them if the snapshot does not contain them
+      to_write_.clear();  // each sender writes its batch itself if the snapshot lacks it
     }
     fetch(1);
   };
@@ -226,6 +233,8 @@ void SharedLog::fetch(std::int64_t count) {
   for (std::int64_t slot = length_; slot < end; ++slot) {
     const auto on_reply = [=, this, sent = node_.now()](const Result<Json>& group) {
       if (round->is_over) return;
+      // The leader's own copy of the group has not arrived, so the leader may be unreachable.
+      if (group.ok() && slot >= length_) suspects_.emplace(group.get().at("leader"));
       if (group.ok())
         learn(slot, group.get());
       else
@@ -277,13 +286,17 @@ void SharedLog::apply_batch(const Json& batch) {
   }
   for (std::size_t i = 2; i < batch.size(); ++i) {
     const Json result = options_.apply(batch[i]);
-    if (!callbacks.empty()) callbacks[i - 2](result);
+    if (!callbacks.empty()) node_.run_as_handler(nullptr, [&] { callbacks[i - 2](result); });
   }
 }
 
 std::int64_t SharedLog::last_applied(const std::string& session) const {
   const auto found = last_applied_.find(session);
   return found == last_applied_.end() ? 0 : found->second;
+}
+
+Time SharedLog::oldest_fresh_time() const {
+  return node_.now() - max_staleness - 2 * rtt_;
 }
 
 Time SharedLog::linger() const {

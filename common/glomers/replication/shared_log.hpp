@@ -76,6 +76,7 @@ class SharedLog {
   void apply_batch(const Json& batch);
 
   std::int64_t last_applied(const std::string& session) const;
+  Time oldest_fresh_time() const;
   Time linger() const;
   RetryPolicy until_reply() const;
   void measure_rtt(Time sent);
@@ -102,7 +103,7 @@ class SharedLog {
   std::vector<Done> batch_callbacks_;
   std::optional<Time> forwarded_at_;
   TimerId takeover_timer_ = {};
-  std::set<std::string> suspects_;  ///< leaders that did not respond, until they send a group
+  std::set<std::string> suspects_;  ///< leaders that seem unreachable, until they send a group
 
   // Access to lin-kv.
   Activity activity_ = Activity::reading;
@@ -112,6 +113,7 @@ class SharedLog {
   Time wrote_at_ = long_ago;
   Time up_to_date_at_ = long_ago;
   std::multimap<Time, std::function<void()>> readers_;  ///< by the oldest state that they accept
+  Time send_at_ = never;  ///< the end of the current linger; later groups do not postpone it
   TimerId linger_timer_ = {};
 };
 
