@@ -156,7 +156,7 @@ class Node {
 
   struct Output {
     Message message;
-    Time expires = Time::max();  ///< when its client may have left
+    Time expires = never;  ///< when its client may have left
   };
 
   bool initialized() const { return !id_.empty(); }

@@ -53,7 +53,7 @@ void write_output(Node& node) {
 
 /// Waits for input until the next timer is due. Returns what poll() returns.
 int wait_for_input(const Node& node) {
-  const Time due = std::min(node.next_due().value_or(Time::max()), now() + max_sleep);
+  const Time due = std::min(node.next_due().value_or(never), now() + max_sleep);
   const Time timeout = std::max(due - now(), Time(0));
   pollfd in = {STDIN_FILENO, POLLIN, 0};
   return poll(&in, 1, static_cast<int>(timeout / 1ms) + 1);
@@ -62,8 +62,7 @@ int wait_for_input(const Node& node) {
 /// Runs the node until its input ends.
 void run(Node& node) {
   std::string input;
-  std::string buffer(1 << 20,
-                     '\0');  // as large as a pipe can be, so that a read takes all there is
+  std::vector<char> buffer(1 << 20);  // as large as a pipe can be, so that one read empties it
   // The process may have been stopped while messages arrived. All that is known is that they
   // arrived after the last poll of the input.
   Time last_poll{0};

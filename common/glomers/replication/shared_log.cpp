@@ -98,10 +98,7 @@ void SharedLog::step() {
 void SharedLog::send_commands() {
   const bool has_new_batch = !waiting_.empty() && batch_.is_null();
   if (to_write_.empty()) write_width_ = 1;
-  if (!has_new_batch && to_write_.empty()) {
-    send_at_ = never;
-    return;
-  }
+  if (!has_new_batch && to_write_.empty()) return;
 
   const bool writes = leader_ == node_.id() || suspects_.contains(leader_) || !to_write_.empty();
   const bool knows_leader = up_to_date_at_ != long_ago;
