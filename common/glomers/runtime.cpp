@@ -15,12 +15,12 @@ namespace {
 constexpr Time max_sleep = 500ms;
 
 inline namespace shared_by_nodes {  // see "Static variables" in README.md
-const auto start = std::chrono::steady_clock::now();
+const auto started_at = std::chrono::steady_clock::now();
 }
 
 /// The time since the program started.
 Time now() {
-  return std::chrono::steady_clock::now() - start;
+  return std::chrono::steady_clock::now() - started_at;
 }
 
 Node::Options node_options() {
