@@ -8,9 +8,10 @@
 namespace eddy {
 namespace {
 
-/// A node cannot tell that it was paused. After a longer pause it would reply to clients that have
-/// left, through no fault of its own.
+/// A node cannot tell how long a request has waited for it. After a longer pause, or a longer death
+/// followed by a pause, it would reply to clients that have left.
 constexpr Time max_targeted_pause = 3s;
+constexpr Time max_targeted_death = 1s;
 
 /// If nodes have sent each other nothing for this long, messages to services and clients count.
 constexpr Time max_peer_silence = 3s;
@@ -51,7 +52,8 @@ void TargetedNemesis::observe(const NetworkEvent& event) {
 }
 
 void TargetedNemesis::wait(AimedFault& fault) {
-  const Time gap = log_uniform(interval_ / 8, 2 * interval_, fault.random);
+  Time gap = log_uniform(interval_ / 8, 2 * interval_, fault.random);
+  if (fault.kind.has(FaultKind::kills)) gap /= 2;  // these are over soon, so there can be more
   fault.timer = scheduler_.after(gap, [this, &fault] {
     fault.countdown = 1 + fault.random.below(3 * target_.cluster.ids().size());
   });
@@ -88,7 +90,8 @@ void TargetedNemesis::end(AimedFault& fault) {
 
 /// A node that restarts within milliseconds returns to a protocol round that is still going on.
 Time TargetedNemesis::draw_duration(AimedFault& fault) const {
-  if (fault.kind.has(FaultKind::kills)) return log_uniform(1ms, 2 * interval_, fault.random);
+  if (fault.kind.has(FaultKind::kills))
+    return log_uniform(1ms, std::clamp<Time>(interval_, 2ms, max_targeted_death), fault.random);
   const Time duration = log_uniform(interval_ / 4, 4 * interval_, fault.random);
   return fault.kind.has(FaultKind::stops) ? std::min(duration, max_targeted_pause) : duration;
 }

@@ -74,7 +74,11 @@ TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
   test.seed = seed;
   Random random = Random(~test.seed).split();  // unrelated to the numbers that the test draws
   test.simulate = test.strict = test.targeted = true;
-  test.node_count = options.node_count.value_or(one_of({2, 3, 3, 3, 3, 3, 3, 4, 5, 5}, random));
+  test.faults = draw_fuzz_faults(test.faults, random);
+  test.node_count = one_of({2, 3, 3, 3, 3, 3, 3, 4, 5, 5}, random);
+  if (!faults_with(FaultKind::permanent, test.faults).empty())  // a majority must survive
+    test.node_count = std::max(test.node_count, 3);
+  test.node_count = options.node_count.value_or(test.node_count);
   test.concurrency = one_of({"2n", "4n", "8n"}, random);
 
   // The nodes' timeouts are unknown, so each test has its own time scale. Most rates are low: for
@@ -90,7 +94,6 @@ TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
   test.latency_distribution = one_of({"constant", "exponential", "exponential"}, random);
   test.delivery = "ideal";
 
-  test.faults = draw_fuzz_faults(test.faults, random);
   // The promise under test must not depend on which of the faults were drawn.
   const auto tolerance = tested_tolerance(options.base);
   test.crash_tolerance.clear();
