@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "tests/eddy/cli/commands.hpp"
+#include "tests/eddy/cli/suite_programs.hpp"
 #include "tests/eddy/nodes/child_process.hpp"
 #include "tests/eddy/nodes/simulated_host.hpp"
 #include "tests/eddy/report/report.hpp"
@@ -30,6 +31,7 @@ namespace fs = std::filesystem;
 struct SuiteOptions {
   std::string table;
   std::string bin_dir = solutions_folder();
+  Words programs;  ///< "3c=./broadcast"
   std::string only;
   std::string maelstrom;
   std::string store = "store";
@@ -45,6 +47,14 @@ struct Part {
   std::string workload;
   std::string options;
   Limits limits;
+  fs::path program = {};  ///< empty if its options have --bin, or if there is none
+
+  bool can_run() const { return !program.empty() || contains(options, "--bin"); }
+  /// What --program may call it, the most specific name first: 6b-partition, 6b, 6, the workload.
+  Words names() const {
+    return {name, name.substr(0, name.find('-')),
+            name.substr(0, name.find_first_not_of("0123456789")), workload};
+  }
 };
 
 Part read_part(const std::string& line) {
@@ -76,6 +86,32 @@ Part read_part(const std::string& line) {
   return part;
 }
 
+/// The programs of --program, by the names of their parts.
+std::map<std::string, fs::path> mapped_programs(const SuiteOptions& options) {
+  std::map<std::string, fs::path> programs;
+  for (const std::string& word : options.programs) {
+    const std::size_t equals = word.find('=');
+    require(equals != 0 && equals != std::string::npos,
+            fmt::format("--program {}: give a part and its program, such as 3c=./broadcast", word));
+    fs::path file = word.substr(equals + 1);
+    if (!options.bin_dir.empty() && fs::exists(options.bin_dir / file))
+      file = options.bin_dir / file;
+    require(fs::is_regular_file(file), fmt::format("--program {}: no such program", word));
+    programs[word.substr(0, equals)] = fs::absolute(file);
+  }
+  return programs;
+}
+
+fs::path program_of(const Part& part, const std::map<std::string, fs::path>& mapped,
+                    const std::string& bin_dir) {
+  if (contains(part.options, "--bin")) return {};
+  for (const std::string& name : part.names())
+    if (mapped.contains(name)) return mapped.at(name);
+  if (bin_dir.empty()) return {};
+  require(fs::is_directory(bin_dir), "--bin-dir is missing: the folder with your programs");
+  return find_program(bin_dir, part.name, part.workload);
+}
+
 std::vector<Part> read_parts(const SuiteOptions& options) {
   const bool is_built_in = options.table.empty();
   std::istringstream table(is_built_in ? std::string(challenge_parts) : read_file(options.table));
@@ -83,6 +119,8 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
   std::vector<Part> parts;
   std::set<std::string> names;
   std::set<std::string> known;  // parts and groups
+  const std::map<std::string, fs::path> mapped = mapped_programs(options);
+  std::map<std::string, fs::path> unknown = mapped;
   for (std::string line; std::getline(table, line);) {
     if (trimmed(line).empty() || line[0] == '#') continue;
     Part part = read_part(line);
@@ -90,41 +128,25 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
             "a part is a single test, without --seeds: " + line);
     const std::string group = part.name.substr(0, part.name.find('-'));  // 6b of 6b-partition
     known.insert({part.name, group});
+    for (const std::string& name : part.names()) unknown.erase(name);
     if (!only.empty() && !contains(only, part.name) && !contains(only, group)) continue;
     const auto end = std::min(part.options.find(" -- "), part.options.size());
     std::string node_arguments = part.options.substr(end);
+    part.program = program_of(part, mapped, options.bin_dir);
     // The built-in table's arguments are for this project's nodes.
-    if (is_built_in && options.bin_dir != solutions_folder()) node_arguments.clear();
+    if (is_built_in && part.program.parent_path() != solutions_folder()) node_arguments.clear();
     part.options.resize(end);
     if (options.quick) part.options += " --time-limit 5";  // the last one counts
     if (options.quick && contains(part.options, "--nemesis"))
       part.options += " --nemesis-interval 1";
     part.options += node_arguments;
     require(names.insert(part.name).second, "two parts are named " + part.name);
-    require(contains(part.options, "--bin") || fs::is_directory(options.bin_dir),
-            "--bin-dir is missing: the folder with your programs");
     parts.push_back(part);
   }
   for (const std::string& word : only) require(known.contains(word), "no such part: " + word);
+  for (const auto& [name, file] : unknown) require(false, "--program: no such part: " + name);
   require(!names.empty(), options.table + " has no tests");
   return parts;
-}
-
-/// Finds the program for a workload, whatever its language and its author's naming: for g-counter
-/// it may be g-counter, g_counter.py or maelstrom-counter.
-std::string find_program(const fs::path& folder, const std::string& workload) {
-  std::set<std::pair<bool, fs::path>> found;  // exact names first
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder)) {
-    std::string name = entry.path().stem().string();
-    std::replace(name.begin(), name.end(), '_', '-');
-    if (name.starts_with("maelstrom-")) name.erase(0, 10);
-    if (entry.is_regular_file() && access(entry.path().c_str(), X_OK) == 0 && name.size() > 2 &&
-        (contains(name, workload) || contains(workload, name)))
-      found.emplace(name != workload, fs::absolute(entry.path()));
-  }
-  if (found.empty())
-    throw std::runtime_error(fmt::format("no program for {} in {}", workload, folder.string()));
-  return found.begin()->second.string();
 }
 
 /// Runs a shell command to its end. If this process is interrupted, so is the command.
@@ -149,8 +171,7 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& fol
     command = fmt::format("cd {} && exec {} test", shell_word(store.string()),
                           shell_word(options.maelstrom));
   if (options.simulate) command += " --simulate";
-  if (!contains(part.options, "--bin"))
-    command += " --bin " + shell_word(find_program(options.bin_dir, part.workload));
+  if (!part.program.empty()) command += " --bin " + shell_word(part.program);
   command += fmt::format(" {} >{} 2>&1", part.options, shell_word(output.string()));
   const fs::path latest = store / (is_maelstrom ? "store/latest" : "latest");
   run_command(command);
@@ -171,13 +192,20 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& fol
 
 /// The part's row of the table, without results.
 Json empty_row(const Part& part) {
-  return {{"name", part.name},    {"title", part.title}, {"options", part.options},
-          {"verdict", "not run"}, {"why", ""},           {"figures", Json::array()}};
+  const std::string why =
+      part.can_run()
+          ? ""
+          : fmt::format("no program was found; name one with --program {}=FILE", part.name);
+  return {{"name", part.name},       {"title", part.title},
+          {"options", part.options}, {"program", part.program.filename().string()},
+          {"verdict", "not run"},    {"why", why},
+          {"figures", Json::array()}};
 }
 
 void print(const Json& row) {
   const auto text = [&](const char* field) { return row[field].get<std::string>(); };
-  std::cout << fmt::format("{:15}{:11}{}\n", text("name"), text("verdict"), figures_text(row));
+  std::cout << fmt::format("{:15}{:11}{:19} {}\n", text("name"), text("verdict"), text("program"),
+                           figures_text(row));
   if (!text("why").empty()) std::cout << fmt::format("{:26}{}\n", "", text("why"));
   std::cout << std::flush;
 }
@@ -189,6 +217,10 @@ void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, cons
                std::vector<Json>& rows) {
   std::vector<std::vector<std::size_t>> rounds(1);
   for (std::size_t i = 0; i < parts.size(); ++i) {
+    if (!parts[i].can_run()) {
+      if (!options.json) print(rows[i]);
+      continue;
+    }
     const bool is_timed = std::ranges::any_of(
         parts[i].limits, [](const auto& limit) { return !limit.first.ends_with("/op"); });
     if (!options.maelstrom.empty() || (is_timed && !options.simulate))
@@ -261,23 +293,27 @@ int run(const SuiteOptions& options) {
   if (is_interrupted()) return exit_interrupted;
   if (count["failed"] > 0) return exit_failure;
   if (count["invalid"] + count["over limit"] > 0) return exit_invalid;
-  return count["unknown"] > 0 ? exit_unknown : exit_valid;
+  return count["unknown"] + count["not run"] > 0 ? exit_unknown : exit_valid;
 }
 
 }  // namespace
 
 int suite_command(const Arguments& line) {
   SuiteOptions options;
-  line.parse({{"bin-dir", &options.bin_dir,
-               "folder with your programs: broadcast, unique_ids.py, maelstrom-kafka, ..."},
-              {"only", &options.only, "run only these parts, comma-separated: 3d,5c"},
-              {"quick", &options.quick, "send requests for only 5 s in each part"},
-              {"simulate", &options.simulate, "run the nodes in virtual time"},
-              {"maelstrom", &options.maelstrom,
-               "run the tests with the real Maelstrom: its folder, or its script"},
-              {"json", &options.json, "print the table as JSON"},
-              store_option(options.store)},
-             &options.table);
+  const auto given = line.parse(
+      {{"bin-dir", &options.bin_dir,
+        "folder with your programs: broadcast, unique_ids.py, maelstrom-kafka, ..."},
+       {"program", &options.programs,
+        "the program of a part or a challenge, if its name does not say: 3c=./gossip,5=./log"},
+       {"only", &options.only, "run only these parts, comma-separated: 3d,5c"},
+       {"quick", &options.quick, "send requests for only 5 s in each part"},
+       {"simulate", &options.simulate, "run the nodes in virtual time"},
+       {"maelstrom", &options.maelstrom,
+        "run the tests with the real Maelstrom: its folder, or its script"},
+       {"json", &options.json, "print the table as JSON"},
+       store_option(options.store)},
+      &options.table);
+  if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();
   for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
     require(path.empty() || path == solutions_folder() || fs::exists(path), "there is no " + path);
   require(!options.simulate || options.maelstrom.empty(),

@@ -1,6 +1,7 @@
 #include <map>
 
 #include "tests/catch.hpp"
+#include "tests/eddy/cli/suite_programs.hpp"
 #include "tests/eddy/cli/test_command_line_runner.hpp"
 #include "tests/eddy/json.hpp"
 #include "tests/platform.hpp"
@@ -93,6 +94,43 @@ TEST_CASE("a suite finds programs with other names") {
     CHECK(contains(eddy.text_of("store/latest/" + part + "/output.txt"), "I am " + name + "\n"));
 }
 
+TEST_CASE("a program's name says which parts it is for") {
+  const auto program = [](const Words& names, const char* part, const char* workload) {
+    SuiteRunner eddy;
+    for (const std::string& name : names) eddy.write(name, "");
+    return find_program(eddy.folder(), part, workload).filename().string();
+  };
+  const Words words = {"grow-only-counter", "uid-generation",  "replicated-logs",
+                       "TotallyAvailable",  "txn-list-append", "pn_counter"};
+  CHECK(program(words, "2", "unique-ids") == "uid-generation");
+  CHECK(program(words, "4", "g-counter") == "grow-only-counter");
+  CHECK(program(words, "5b", "kafka") == "replicated-logs");
+  CHECK(program(words, "6b-partition", "txn-rw-register") == "TotallyAvailable");
+  CHECK(program(words, "mine", "pn-counter") == "pn_counter");
+  CHECK(program(words, "1", "echo") == "");
+  const Words numbers = {"3a-broadcast", "broadcast3c.py", "03_d", "challenge-4", "05-echo"};
+  CHECK(program(numbers, "3a", "broadcast") == "3a-broadcast");
+  CHECK(program(numbers, "3b", "broadcast") == "broadcast3c.py");
+  CHECK(program(numbers, "3c", "broadcast") == "broadcast3c.py");
+  CHECK(program(numbers, "3d", "broadcast") == "03_d");
+  CHECK(program(numbers, "3e", "broadcast") == "");
+  CHECK(program(numbers, "4", "g-counter") == "challenge-4");
+  CHECK(program(numbers, "5a", "kafka") == "");
+  CHECK(program({"broadcast", "efficient-broadcast"}, "3e", "broadcast") == "efficient-broadcast");
+}
+
+TEST_CASE("the user may name a part's program, and a part without one is not run") {
+  SuiteRunner eddy;
+  const std::string parts = "--simulate --quick --only 1,2,3a --program ";
+  const Json rows = eddy.rows(parts + "1=" EDDY_BROKEN_NODE ",3=" EDDY_BROKEN_NODE, 2);
+  CHECK(rows[0]["program"] == "broken_node");
+  CHECK(rows[1]["verdict"] == "not run");
+  CHECK(contains(rows[1]["why"], "--program 2=FILE"));
+  CHECK(rows[2]["verdict"] == "valid");
+  for (const char* wrong : {"7=" EDDY_BROKEN_NODE, "1=nothing", EDDY_BROKEN_NODE})
+    CHECK(eddy.run("suite " + parts + wrong) == 254);
+}
+
 TEST_CASE("on a busy machine, a part runs again if it was unavailable, but not if it was wrong") {
   SuiteRunner eddy;
   // The first time it stops the bench for a while, and makes the mistake that it is told to.
@@ -120,12 +158,11 @@ for line in sys.stdin:
       "a | -w echo --node-count 1 --time-limit 1 --rate 50 --availability total -- unavailable\n"
       "wrong | -w echo --node-count 1 --time-limit 1 --rate 50 --availability total -- wrong\n"
       "b | -w g-counter --node-count 1 --time-limit 1\n");
-  const Json rows = eddy.rows("table --bin-dir programs", 255);
+  const Json rows = eddy.rows("table --bin-dir programs", 1);
   CHECK(rows[0]["verdict"] == "valid");
   CHECK(contains(rows[0]["why"], "second run"));
   CHECK(rows[1]["verdict"] == "invalid");
-  CHECK(rows[2]["verdict"] == "failed");
-  CHECK(contains(rows[2]["why"], "no program for g-counter in programs"));
+  CHECK(rows[2]["verdict"] == "not run");
 }
 
 TEST_CASE("a suite passes Maelstrom its own options, and reads its results") {
