@@ -68,7 +68,8 @@ std::vector<Range> acceptable_sums(const History& history) {
   return sums;
 }
 
-/// Explains why a final read is wrong: the sum of the adds, and whose add is probably missing.
+/// Explains why a final read is wrong: the sum of the adds, and the only add that equals the
+/// difference.
 Sentence explain_wrong_sum(const History& history, const std::vector<Range>& sums,
                            std::int64_t read) {
   const std::int64_t low = sums.front().low;
@@ -84,7 +85,7 @@ Sentence explain_wrong_sum(const History& history, const std::vector<Range>& sum
   for (const Op& op : history)
     if (op.f == "add" && op.type == OpType::ok && op.value == missing) candidates.push_back(&op);
   if (candidates.size() != 1) return sum;
-  return Sentence("{} The missing {} may be the add of {}.", sum, missing,
+  return Sentence("{} The difference of {} equals the add of {}.", sum, missing,
                   client_of(*candidates.front()));
 }
 
@@ -144,7 +145,7 @@ void check_all_reads(const History& history, CheckResult& result) {
 
 }  // namespace
 
-CheckResult check_counter(const History& history, const CheckOptions& options) {
+CheckResult check_counter(const History& history, const CheckOptions&) {
   std::vector<const Op*> reads;  // the final ones
   for (const Op& op : history) {
     if (op.process == nemesis_process || !op.final || op.type != OpType::ok) continue;
@@ -158,7 +159,6 @@ CheckResult check_counter(const History& history, const CheckOptions& options) {
   for (const auto& [low, high] : sums) acceptable.push_back(Json::array({low, high}));
   CheckResult result;
   check_all_reads(history, result);
-  const bool uses_seq_kv = contains(options.services, "seq-kv");
   for (const Op* read : reads) {
     values.push_back(read->value);
     const Sentence who_read("{} read {} at the end", client_of(*read), quote(read->value));
@@ -166,11 +166,7 @@ CheckResult check_counter(const History& history, const CheckOptions& options) {
     if (std::ranges::none_of(sums,
                              [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
       errors.push_back(to_json(*read));
-      Sentence sentence("{}, but {}", who_read, explain_wrong_sum(history, sums, value));
-      if (uses_seq_kv && value < sums.front().low)
-        sentence +=
-            " seq-kv may return an old state until the node has changed something there: write a "
-            "new value to any key first.";
+      const Sentence sentence("{}, but {}", who_read, explain_wrong_sum(history, sums, value));
       result.add("final-read", sentence,
                  {{"value", value}, {"least", sums.front().low}, {"greatest", sums.back().high}});
     }

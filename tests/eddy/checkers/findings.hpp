@@ -16,8 +16,6 @@ namespace eddy {
 struct CheckOptions {
   /// The models that transactions must satisfy, by their names in --consistency-models.
   std::vector<std::string> consistency_models = {"strict-serializable"};
-  /// Maelstrom's services that the nodes used, if known: "seq-kv".
-  std::vector<std::string> services = {};
 };
 
 /// Ordered by severity.

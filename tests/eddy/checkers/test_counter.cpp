@@ -91,15 +91,8 @@ TEST_CASE("a wrong sum is explained") {
       contains(explain(unknown, 7), "but no combination of the adds with unknown outcomes gives"));
   CHECK(contains(explain(unknown, 151), "but the adds sum to at least 0 and at most 150."));
   CHECK(contains(explain(adds_of({0, 1, 2, 3}), 4),
-                 "but the adds sum to 6. The missing 2 may be the add of process 2."));
+                 "but the adds sum to 6. The difference of 2 equals the add of process 2."));
   CHECK(contains(explain(adds_of({4, 4}), 9), "but the adds sum to 8."));
-}
-
-TEST_CASE("a sum that is too low may be an old state of seq-kv") {
-  const Script script = adds_of({2, 3}).read(9, 4).final();
-  const CheckResult result = check_counter(script.history(), {.services = {"seq-kv"}});
-  CHECK(contains(first_finding(result), "seq-kv may return an old state"));
-  CHECK_FALSE(contains(first_finding(check_counter(script.history())), "seq-kv"));
 }
 
 TEST_CASE("values that Maelstrom's checker cannot add up make the verdict unknown") {

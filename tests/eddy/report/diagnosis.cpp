@@ -18,13 +18,6 @@ namespace {
 /// The data of a message, without the fields that every message has.
 Json payload_of(Json body) {
   if (!body.is_object()) return body;
-  // The glomers library replicates logs, which begin with the position of their first entry.
-  if (type_of(body) == "replicate" && body.contains("entries")) {
-    Json logs = body["entries"];
-    for (Json& log : logs)
-      if (log.is_array() && !log.empty()) log.erase(0);
-    return logs;
-  }
   for (const char* const name : {"type", "msg_id", "in_reply_to"}) body.erase(name);
   return body;
 }
@@ -36,23 +29,57 @@ bool carries(const Json& json, const Json& value) {
          });
 }
 
+/// Whether a string or the name of a field has the key, but not as a part of a longer number.
+bool mentions_key(const Json& json, const std::string& key) {
+  const auto has_key = [&](const std::string& text) {
+    const auto is_digit = [&](std::size_t i) {
+      return i < text.size() && text[i] >= '0' && text[i] <= '9';
+    };
+    for (std::size_t at = 0; (at = text.find(key, at)) != std::string::npos; ++at)
+      if (!is_digit(at - 1) && !is_digit(at + key.size())) return true;
+    return false;
+  };
+  if (!json.is_structured()) return json.is_string() && has_key(json.get<std::string>());
+  for (auto part = json.begin(); part != json.end(); ++part)
+    if ((json.is_object() && has_key(part.key())) || mentions_key(*part, key)) return true;
+  return false;
+}
+
 struct Reason {
   std::string text;                         ///< empty: none
   std::optional<std::size_t> message = {};  ///< its id
 };
+
+/// When the last fault ended that lost messages like this one: " The link came back at 4.000 s".
+std::string end_of_outage(const std::vector<FaultSpan>& faults, const LoggedMessage& message,
+                          Time lost) {
+  std::optional<std::int64_t> back_ns;
+  for (const FaultSpan& fault : faults) {
+    if (!fault.overlaps(lost.count(), lost.count()) || !fault.has_ended()) continue;
+    const Json* const cut = find_ptr(fault.value, "cut");
+    const bool is_cut = cut && cut->get<Cut>().contains({message.src, message.dest});
+    if (is_cut || (fault.kind->has(FaultKind::stops) && !fault.effect_on(message.dest).empty()))
+      back_ns = std::max(back_ns.value_or(0), fault.ended_ns);
+  }
+  if (!back_ns) return "";
+  return fmt::format(" The link came back at {}, and no node sent it again.", in_seconds(*back_ns));
+}
 
 /// Why a node lacks a value that was written; none if all nodes have it.
 Reason explain_missing_value(const MessageLog& log, const History& history, Time began,
                              const Json& value, const std::vector<std::string>& nodes) {
   const std::string text = json_text(value);
   std::map<std::string, Time> had;  // when a node last sent or received it
-  std::map<std::string, const LoggedMessage*> last_to;
+  std::map<std::string, std::vector<const LoggedMessage*>> sent_to;
   for (const LoggedMessage& message : log.messages()) {
     if (message.body.find(text) == std::string::npos) continue;  // much faster than parsing
+    // From a node that has never received the value, the same number means something else.
+    const bool is_server = message.traffic == Traffic::Kind::server;
+    if (is_server && !had.contains(message.src)) continue;
     if (!carries(payload_of(parse_exactly(message.body)), value)) continue;
     had[message.src] = std::max(had[message.src], message.sent);
     for (const Time time : message.received) had[message.dest] = std::max(had[message.dest], time);
-    if (message.traffic == Traffic::Kind::server) last_to[message.dest] = &message;
+    if (is_server) sent_to[message.dest].push_back(&message);
   }
 
   const std::vector<FaultSpan> faults = fault_spans(history);
@@ -80,20 +107,25 @@ Reason explain_missing_value(const MessageLog& log, const History& history, Time
     };
     if (std::ranges::any_of(faults, has_crashed)) continue;
     const std::string never = fmt::format("{} never got value {}", node, text);
-    const auto last = last_to.find(node);
-    if (last == last_to.end()) {
+    const std::vector<const LoggedMessage*>& attempts = sent_to[node];
+    if (attempts.empty()) {
       reasons.emplace(2, Reason{never + ": no node sent it."});
       continue;
     }
-    const LoggedMessage& message = *last->second;
+    const LoggedMessage& message = *attempts.back();
     const auto id = static_cast<std::size_t>(&message - log.messages().data());
     if (message.lost.empty()) {
       reasons.emplace(1, Reason{never + ": the message with it was on its way at the end.", id});
       continue;
     }
-    const std::string when = in_seconds((message.lost[0] - began).count());
-    reasons.emplace(
-        0, Reason{fmt::format("{}: the message with it was lost at {}.", never, when), id});
+    const Time lost = message.lost[0] - began;
+    const std::string what =
+        attempts.size() == 1
+            ? fmt::format("the message with it was lost at {}.", in_seconds(lost.count()))
+            : fmt::format("it was sent {} times from {} on, and lost each time, last at {}.",
+                          attempts.size(), in_seconds((attempts[0]->sent - began).count()),
+                          in_seconds(lost.count()));
+    reasons.emplace(0, Reason{never + ": " + what + end_of_outage(faults, message, lost), id});
   }
   return reasons.empty() ? Reason() : reasons.begin()->second;
 }
@@ -124,6 +156,93 @@ std::string explain_low_counter(const MessageLog& log, Time began, const Explana
           node, sum, in_seconds(first_lost->count()));
   }
   return "";
+}
+
+/// Finds a key of which seq-kv last gave the node an older value than it had, before the node's
+/// read ended.
+Reason explain_stale_state(const MessageLog& log, Time began, const Op& read) {
+  std::map<std::pair<std::string, Json>, Json> requests;  // by sender and msg_id
+  std::map<Json, Json> newest;                            // by key
+  std::map<Json, Reason> stale;                           // by key
+  for (const LoggedMessage& message : log.messages()) {
+    if (message.sent - began > Time(read.time_ns)) break;
+    if (message.src != "seq-kv" && message.dest != "seq-kv") continue;
+    Json body = parse_exactly(message.body);
+    if (!body.is_object()) continue;
+    if (message.dest == "seq-kv") {
+      requests[{message.src, body["msg_id"]}] = body;
+      continue;
+    }
+    Json request = requests[{message.dest, body["in_reply_to"]}];
+    const Json key = request["key"];
+    if (type_of(body) == "write_ok") newest[key] = request["value"];
+    if (type_of(body) == "cas_ok") newest[key] = request["to"];
+    const bool is_missing =
+        body["code"] == static_cast<int>(glomers::ErrorCode::key_does_not_exist);
+    if (message.dest != read.node || type_of(request) != "read" || message.received.empty() ||
+        (type_of(body) != "read_ok" && !is_missing))
+      continue;
+    stale.erase(key);
+    if (body["value"] == newest[key]) continue;
+    stale[key] = {fmt::format("seq-kv gave {} an old state: {} for key {}, which had the value {}. "
+                              "It may do so until the node has changed something there: write a "
+                              "new value to any key first.",
+                              read.node, is_missing ? "no value" : quote(body["value"]), quote(key),
+                              quote(newest[key])),
+                  static_cast<std::size_t>(&message - log.messages().data())};
+  }
+  return stale.empty() ? Reason() : stale.begin()->second;
+}
+
+/// Where a message of kafka was when a poll skipped it.
+Reason explain_skip(const MessageLog& log, const Trial& trial, const Explanation& skip) {
+  const Json& key = skip.values["key"];
+  const Json& value = skip.values["skipped"];
+  const std::vector<OpPair> ops = completed_ops(trial.history);
+  const auto poll = std::ranges::find_if(
+      ops, [&](const OpPair& op) { return op.completion.index == skip.operations.front(); });
+  const auto send = std::ranges::find_if(ops, [&](const OpPair& op) {
+    return op.invocation.f == "send" && op.invocation.value[0] == Json::array({"send", key, value});
+  });
+  if (poll == ops.end() || send == ops.end()) return {};
+  const auto when = [&](Time time) {
+    return time < Time(poll->invocation.time_ns)   ? "before"
+           : time < Time(poll->completion.time_ns) ? "during"
+                                                   : "after";
+  };
+  const std::string& origin = send->invocation.node;
+  const std::string& reader = poll->invocation.node;
+  const Time acknowledged(send->completion.time_ns);
+  Reason reason = {fmt::format(" {} received message {} {} the poll, and {}.", origin, quote(value),
+                               when(Time(send->invocation.time_ns)),
+                               send->completion.type == OpType::ok
+                                   ? fmt::format("acknowledged it {} the poll", when(acknowledged))
+                                   : "never acknowledged it")};
+  // The first message to the reader's node that has both, or else the last write to a service.
+  const LoggedMessage* carrier = nullptr;
+  for (const LoggedMessage& message : log.messages()) {
+    const Time sent = message.sent - trial.began;
+    const bool is_stored =
+        message.src == origin && contains(service_names, message.dest) && sent <= acknowledged;
+    const bool is_passed_on =
+        message.dest == reader && reader != origin && !contains(service_names, message.src);
+    if (message.traffic != Traffic::Kind::server || sent < Time(send->invocation.time_ns) ||
+        !(is_stored || is_passed_on) || !contains(message.body, json_text(value)))
+      continue;
+    const Json payload = payload_of(parse_exactly(message.body));
+    if (!carries(payload, value) || !mentions_key(payload, key.get<std::string>())) continue;
+    carrier = &message;
+    if (is_passed_on) break;
+  }
+  if (!carrier) return reason;
+  const std::string fate =
+      carrier->received.empty()
+          ? "never arrived"
+          : fmt::format("arrived {} the poll", when(carrier->received[0] - trial.began));
+  reason.text += fmt::format(" A message with that key and value {}: {} -> {} {}", fate,
+                             carrier->src, carrier->dest, abbreviate(carrier->body));
+  reason.message = static_cast<std::size_t>(carrier - log.messages().data());
+  return reason;
 }
 
 /// Which message a node sends again and again. Empty if there is none, or if nodes send few
@@ -345,19 +464,6 @@ void add_unanswered(const MessageLog& messages, Trial& trial) {
     if (each.kind == "stats" && !wait.was_disturbed) each.circumstances = "";
 }
 
-// The timeline. -----------------------------------------------------------------------------------
-
-constexpr std::size_t max_excerpt_lines = 25;
-
-/// "c1 of n0: ok read [3]", "start-loss 0.1"
-std::string describe(const Op& op) {
-  std::string text = op.f;
-  if (op.process != nemesis_process)
-    text = fmt::format("{}: {} {}", client_of(op), to_string(op.type), op.f);
-  if (!op.value.is_null()) text += ' ' + quote(op.value);
-  return op.error.is_null() ? text : text + ", " + quote(op.error);
-}
-
 }  // namespace
 
 void add_causes(const TestOptions& options, const MessageLog& messages, Trial& trial) {
@@ -384,87 +490,41 @@ void add_causes(const TestOptions& options, const MessageLog& messages, Trial& t
   const auto is_silenced = [](const Explanation& each) { return each.kind == "silenced"; };
   if (!messages.is_complete() || std::ranges::any_of(results.explanations, is_silenced)) return;
   for (Explanation& explanation : results.explanations) {
-    if (explanation.kind == "final-read" && explanation.values.contains("least"))
-      explanation.cause = explain_low_counter(messages, trial.began, explanation);
-    const Json* const value = find_ptr(explanation.values, "value");
-    if (explanation.kind != "lost" || !value) continue;
-    std::vector<std::string> nodes = explanation.nodes;
-    for (const std::string& node : node_ids(options)) nodes.push_back(node);
-    const Reason reason =
-        explain_missing_value(messages, trial.history, trial.began, *value, nodes);
+    const Json& values = explanation.values;
+    Reason reason;
+    if (explanation.kind == "final-read" && values.contains("least")) {
+      reason.text = explain_low_counter(messages, trial.began, explanation);
+      if (reason.text.empty() && values["value"] < values["least"] &&
+          !explanation.operations.empty())
+        reason = explain_stale_state(messages, trial.began,
+                                     *find_op(trial.history, explanation.operations.front()));
+    } else if (explanation.kind == "lost" && values.contains("value")) {
+      for (const Words& nodes : {explanation.nodes, node_ids(options)})
+        if (reason.text.empty())
+          reason =
+              explain_missing_value(messages, trial.history, trial.began, values["value"], nodes);
+    } else if (explanation.kind.ends_with("poll-skip")) {
+      reason = explain_skip(messages, trial, explanation);
+      explanation.text += std::exchange(reason.text, "");
+    }
     explanation.cause = reason.text;
     explanation.message = reason.message;
   }
 }
 
-Timeline timeline(const Trial& trial, const MessageLog& messages) {
-  struct Event {
-    Time time;
-    std::string text;
-    std::size_t message;  ///< its id; none for an operation
-    bool is_named = false;
-  };
-  constexpr std::size_t none = static_cast<std::size_t>(-1);
-  std::vector<Event> events;
-  for (std::size_t id = 0; id < messages.messages().size(); ++id) {
-    const LoggedMessage& message = messages.messages()[id];
-    if (message.traffic != Traffic::Kind::server) continue;
-    const std::string text =
-        fmt::format("    #{} {} -> {} {}", id, message.src, message.dest, abbreviate(message.body));
-    events.push_back({message.sent - trial.began, text, id});
-    for (const Time time : message.received) events.push_back({time - trial.began, "arrived", id});
-    for (const Time time : message.lost) events.push_back({time - trial.began, "LOST", id});
-  }
-  for (const Explanation& explanation : trial.results.explanations)
-    if (explanation.message)
-      for (Event& event : events) event.is_named |= event.message == *explanation.message;
-  const History& history = trial.history;
-  const std::set<std::int64_t> named = trial.mentioned_ops();
-  for (const Op& op : history)
-    events.push_back({Time(op.time_ns), describe(op), none, named.contains(op.index)});
-  std::ranges::stable_sort(events, [](const Event& a, const Event& b) { return a.time < b.time; });
-
-  Timeline timeline;
-  std::vector<std::size_t> others;  // operations that nobody names, and faults
-  // What ended a node may have come after the last operation.
-  const bool shows_all = history.empty() || !trial.results.error.empty();
-  const Time end(shows_all ? INT64_MAX : history.back().time_ns);
-  for (std::size_t i = 0; i < events.size() && events[i].time <= end; ++i) {
-    const auto& [time, text, message, is_named] = events[i];
-    const bool is_fate = text == "arrived" || text == "LOST";
-    if (is_fate && i > 0 && events[i - 1].message == message) {  // nothing else has happened
-      timeline.lines.back() += ", " + text;
-      continue;
-    }
-    if (message == none || is_named)
-      (is_named ? timeline.key_lines : others).push_back(timeline.lines.size());
-    const std::string what = is_fate ? fmt::format("    #{} {}", message, text) : text;
-    timeline.lines.push_back(fmt::format("{:12.6f} s  {}", glomers::to_ms(time) / 1000, what));
-  }
-  timeline.key_lines.insert(timeline.key_lines.end(), others.begin(), others.end());
-  if (messages.left_out() > 0)
-    timeline.lines.push_back(
-        fmt::format("({} messages came after these and are not kept)", messages.left_out()));
-  return timeline;
-}
-
-std::vector<std::string> excerpt(const Timeline& timeline) {
-  const std::vector<std::string>& lines = timeline.lines;
-  if (lines.size() <= max_excerpt_lines) return lines;
-  // Each line may need another one for what is left out before it.
-  std::set<std::size_t> chosen;
-  for (const std::size_t key : timeline.key_lines)
-    for (std::size_t i = key; i < std::min(key + 3, lines.size()); ++i)
-      if (2 * chosen.size() < max_excerpt_lines - 1) chosen.insert(i);
-  std::vector<std::string> result;
-  std::size_t next = 0;
-  for (const std::size_t i : chosen) {
-    if (i > next) result.push_back("    ...");
-    result.push_back(lines[i]);
-    next = i + 1;
-  }
-  if (next < lines.size()) result.push_back("    ...");
-  return result;
+void add_last_message(const MessageLog& messages, Results& results) {
+  static const std::set<std::string> deaths = {"exited", "killed", "closed-output", "computes"};
+  if (!deaths.contains(results.failure) && !results.failure.starts_with("broke: ")) return;
+  Explanation& failure = results.explanations.front();
+  const LoggedMessage* last = nullptr;
+  for (const LoggedMessage& message : messages.messages())
+    if (message.dest == failure.nodes.front() && !message.received.empty() &&
+        (!last || message.received.back() >= last->received.back()))
+      last = &message;
+  if (!last || last->src == "c0" || messages.left_out() > 0) return;  // c0 sends `init`
+  results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
+                               abbreviate(last->body));
+  failure.text = results.error;
 }
 
 }  // namespace eddy

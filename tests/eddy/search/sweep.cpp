@@ -42,7 +42,7 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
     return options.keep_going || result.failed.empty();
   };
   try {
-    run_jobs(options.seeds, options.processes, run_seed, count);
+    run_jobs(options.seeds, options.processes, run_seed, count, [&] { on_progress(result); });
   } catch (const Interrupted&) {
     result.interrupted = true;
   }

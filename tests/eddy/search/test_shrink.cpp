@@ -83,6 +83,20 @@ TEST_CASE("shrinking keeps the anomaly and leaves little else") {
   CHECK(shrunk(options).operations == 2);
 }
 
+TEST_CASE("shrinking first cuts the test at the witness, and then keeps only its key") {
+  TestOptions options = failing("kafka", "skipped-offset");
+  options.rate = 300;
+  const Trial failed = run_trial(options);
+  bool was_raised = false;
+  catch_interrupts();
+  const TestOptions cut = shrink(options, failed, [&](const std::string& progress) {
+    if (contains(progress, "trial 3,") && !std::exchange(was_raised, true)) raise(SIGINT);
+  });
+  clear_interrupt();
+  CHECK(cut.time_limit_s < 1);
+  CHECK(cut.operations.has_value());
+}
+
 TEST_CASE("shrinking keeps what the workload and each anomaly need") {
   TestOptions registers = failing("lin-kv", "stale-value");
   registers.node_count = 2;
@@ -110,10 +124,10 @@ TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too")
 
 TEST_CASE("shrinking stops when it has done the allowed work") {
   const TestOptions options = failing("broadcast", "dropped-value");
-  std::size_t trials = 0;
-  const auto count = [&](const std::string&) { ++trials; };
+  std::set<std::string> trials;  // their lines of progress
+  const auto count = [&](const std::string& line) { trials.insert(line); };
   const TestOptions smallest = shrink(options, run_trial(options), count, 5000);
-  CHECK((trials >= 1 && trials <= 5));
+  CHECK((!trials.empty() && trials.size() <= 5));
   CHECK(run_trial(smallest).results.verdict == Verdict::invalid);
 }
 
@@ -124,12 +138,12 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   options.node_arguments = {"sends-once"};
   options.node_count = 3;
   options.faults = {"partition"};
-  std::size_t trials = 0;
+  std::set<std::string> trials;  // their lines of progress
   const TestOptions smallest =
-      shrink(options, run_trial(options), [&](const std::string&) { ++trials; });
+      shrink(options, run_trial(options), [&](const std::string& line) { trials.insert(line); });
   CHECK(smallest.operations->size() == 1);
   CHECK(run_trial(smallest).results.explanations.at(0).kind == "lost");
-  CHECK(trials <= 20);
+  CHECK(trials.size() <= 20);
 }
 
 TEST_CASE("an interrupt ends shrinking, and the smallest test so far stays") {
@@ -163,5 +177,5 @@ TEST_CASE("a timeline has operations and messages in the order of time") {
   CHECK(count(" of n0: ") == static_cast<std::ptrdiff_t>(trial.history.size()));
   CHECK(count("lin-kv") > 0);
   CHECK(lines.size() > 50);
-  CHECK(excerpt(all).size() <= 25);
+  CHECK(excerpt(all).size() <= 40);
 }

@@ -1,8 +1,7 @@
-// The page's time axis, numbers and messages, without a browser.
+// The page's time axis and numbers, without a browser.
 
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {payloadOf} from "../page/follow.js";
 import {parseJson} from "../page/load.js";
 import {Fold, View, foldOf} from "../page/time.js";
 
@@ -51,10 +50,4 @@ test("integers beyond 2^53 stay exact", {skip: !JSON.rawJSON && "this Node.js ha
   const text = '{"a":[9007199254740993,-12345678901234567890,1,2.5],"b":"9007199254740993"}';
   assert.equal(parseJson(text).a[0], 9007199254740993n);
   assert.equal(JSON.stringify(parseJson(text)), text);
-});
-
-test("any node may send entries to replicate, not only those of this project", () => {
-  assert.deepEqual(payloadOf({type: "replicate", entries: {n0: [5, "a", "b"]}}), [["a", "b"]]);
-  for (const entries of [[7, {key: 3}], null, 7, "x"])
-    assert.ok(payloadOf({type: "replicate", msg_id: 1, entries}));
 });

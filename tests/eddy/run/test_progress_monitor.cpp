@@ -1,0 +1,18 @@
+#include <thread>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/run/progress_monitor.hpp"
+
+using namespace eddy;
+
+TEST_CASE("progress is shown while virtual time stands still, and names what takes the time") {
+  const VirtualLoop loop;
+  Words shown;
+  ProgressMonitor monitor(loop, [&](const std::string& culprit) { shown.push_back(culprit); });
+  monitor.on_delivery({"c1", "n0", {{"type", "txn"}}});
+  monitor.on_delivery({"c2", "n1", {{"type", "read"}}});
+  std::this_thread::sleep_for(500ms);
+  monitor.on_computing("n0");
+  REQUIRE_FALSE(shown.empty());
+  CHECK(shown.back() == "most time goes to n0, which keeps computing after it receives `txn`");
+}
