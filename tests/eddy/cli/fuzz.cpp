@@ -79,10 +79,13 @@ FuzzArguments parse_fuzz_arguments(const Arguments& line) {
   fuzz.processes = process_count(jobs);
   test.simulate = test.strict = true;
   test.node_arguments = line.for_node;
+  const Words named = given.contains("nemesis") ? test.faults : Words();
   test.faults = expand_faults(test.faults);
   if (node_count == 1)
-    for (const std::string& fault : faults_with(FaultKind::between_nodes, test.faults))
+    for (const std::string& fault : faults_with(FaultKind::between_nodes, test.faults)) {
+      require(!contains(named, fault), "--nemesis " + fault + " needs at least two nodes");
       std::erase(test.faults, fault);
+    }
   if (test.consistency_models.empty()) test.consistency_models = default_models(test);
   validate(test);
   return arguments;

@@ -186,6 +186,7 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& fol
     results = read_results(test);
   }
   Json row = row_of(results, part.limits);
+  row["notes"] = results.value("notes", Json::array());
   row["report"] = (fs::relative(test, folder) / "report.html").generic_string();
   return row;
 }
@@ -207,6 +208,8 @@ void print(const Json& row) {
   std::cout << fmt::format("{:15}{:11}{:19} {}\n", text("name"), text("verdict"), text("program"),
                            figures_text(row));
   if (!text("why").empty()) std::cout << fmt::format("{:26}{}\n", "", text("why"));
+  for (const Json& note : row.value("notes", Json::array()))
+    std::cout << fmt::format("{:26}note: {}\n", "", note.get<std::string>());
   std::cout << std::flush;
 }
 

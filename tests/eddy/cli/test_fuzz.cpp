@@ -2,6 +2,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/cli/test_command_line_runner.hpp"
+#include "tests/eddy/traced/traced_loop.hpp"
 #include "tests/text.hpp"
 
 using namespace eddy;
@@ -54,4 +55,32 @@ TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {
   CHECK(eddy.run("fuzz -w echo --seed 1 --time 0.05") == 0);
   CHECK(eddy.run("test -w echo --simulate --time-limit 1 --seeds 2 --jobs 1") == 0);
   CHECK(eddy.run("test -w echo --simulate --jobs 1") == 254);
+}
+
+TEST_CASE("a strict test does not pass nodes that stop replying, or ids that a crash repeats") {
+  const std::string node = STRANGERS "/gives_no_answer.py";
+  if (!why_not_traced(node).empty()) return;
+  CommandLine eddy;
+  const std::string test =
+      "test --simulate --strict --no-shrink --seed 1 --node-count 2 "
+      "--concurrency 20 --time-limit 4 --bin " +
+      node;
+  CHECK(eddy.run(test + " -w broadcast -- only-n0") == 1);
+  CHECK(contains(eddy.output(), "no-final-read"));
+  CHECK(eddy.run("check --strict -w broadcast store/latest") == 1);
+  CHECK(contains(eddy.output(), "no-final-read"));
+
+  const std::string kills = " -w unique-ids --rate 20 --nemesis kill --nemesis-interval 1 ";
+  CHECK(eddy.run(test + kills + "-- wedge") == 1);
+  CHECK(contains(eddy.output(), "no-final-read"));
+  CHECK(eddy.run(test + kills + "--crash-tolerance survivors -- reset") == 1);
+  CHECK(contains(eddy.output(), "was generated"));
+}
+
+TEST_CASE("faults that could not take effect are refused") {
+  CommandLine eddy;
+  CHECK(eddy.run("fuzz -w echo --seeds 1 --node-count 1") == 0);
+  CHECK(eddy.run("fuzz -w echo --seeds 1 --node-count 1 --nemesis partition") == 254);
+  CHECK(eddy.run("explore -w echo --script 'n0 echo 1; wait 5000; n0 echo 2'") == 254);
+  CHECK(contains(eddy.output(), "longer --window"));
 }

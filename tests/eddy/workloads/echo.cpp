@@ -42,9 +42,14 @@ CheckResult check_echo(const History& history, const CheckOptions&) {
 }  // namespace
 
 WorkloadKind echo_kind() {
-  return {.name = "echo", .make = make_echo, .check = check_echo, .recognizes = [](const Op& op) {
-            return op.f == "echo";
-          }};
+  return {.name = "echo",
+          .make = make_echo,
+          .check = check_echo,
+          .recognizes = [](const Op& op) { return op.f == "echo"; },
+          .final_reads =
+              [](const History& history) {
+                return probe_after_faults(history, {"echo", "Are you still there?"});
+              }};
 }
 
 }  // namespace eddy

@@ -104,6 +104,10 @@ WorkloadKind unique_ids_kind() {
           .make = make_unique_ids,
           .check = check_unique_ids,
           .recognizes = [](const Op& op) { return op.f == "generate"; },
+          .final_reads =
+              [](const History& history) {
+                return probe_after_faults(history, {"generate", nullptr});
+              },
           .page = {{"operations", {{"generate", "new-value"}}}}};
 }
 

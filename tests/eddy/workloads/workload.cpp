@@ -59,6 +59,13 @@ FinalGenerator each_thread(const std::vector<Invocation>& operations) {
   };
 }
 
+std::vector<Invocation> probe_after_faults(const History& history, Invocation probe) {
+  const auto is_fault = [](const Op& op) { return op.process == nemesis_process; };
+  if (std::ranges::none_of(history, is_fault)) return {};
+  probe.final = true;
+  return {probe};
+}
+
 std::vector<std::string> workload_names() {
   std::vector<std::string> names;
   for (const WorkloadKind& kind : built_in()) names.push_back(kind.name);
