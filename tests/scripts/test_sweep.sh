@@ -38,7 +38,7 @@ for machine in one two; do grep -qx "$machine" "$folder/machines"; done
 
 sweep 1 1/one,1/two 200 "${options[@]}" -- --bug wrong-echo
 says '0 seeds passed, 200 failed'
-says 'seed 101 and 99 more: echo: '
+says 'seed 101 and 99 more: echo[ :]'
 says '^smallest '
 
 sweep 255 1/one 100 "${options[@]}" -- --bug no-such-bug
