@@ -26,8 +26,8 @@ fi
 echo "== building eddy and the nodes"
 CMAKE_PREFIX_PATH=$root/usr scripts/package.sh aarch64
 mkdir -p "$root/test"
-cp build-aarch64/eddy tests/eddy/traced/programs/node.py "$root/test"
-GOARCH=arm64 go build -o "$root/test/node" tests/eddy/traced/programs/node.go
+cp build-aarch64/eddy tests/eddy/testdata/traced/node.py "$root/test"
+GOARCH=arm64 go build -o "$root/test/node" tests/eddy/testdata/traced/node.go
 
 cat >"$root/init" <<'END'
 #!/bin/busybox sh

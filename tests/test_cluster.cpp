@@ -2,8 +2,8 @@
 
 #include <stdexcept>
 
-#include "tests/eddy/net/services.hpp"
-#include "tests/eddy/nodes/simulated_host.hpp"
+#include "tests/eddy/cluster/services.hpp"
+#include "tests/eddy/cluster/simulated_host.hpp"
 
 namespace glomers {
 namespace {

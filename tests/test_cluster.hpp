@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "glomers/program.hpp"
-#include "tests/eddy/net/network.hpp"
-#include "tests/eddy/nodes/cluster.hpp"
-#include "tests/eddy/nodes/simulated_host.hpp"
-#include "tests/eddy/time/scheduler.hpp"
+#include "tests/eddy/cluster/cluster.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/network.hpp"
+#include "tests/eddy/cluster/simulated_host.hpp"
 
 namespace glomers {
 

@@ -4,9 +4,10 @@
 #include "glomers/time.hpp"
 #include "tests/catch.hpp"
 #include "tests/common/process.hpp"
-#include "tests/text.hpp"
+#include "tests/eddy/check/text.hpp"
 
 using namespace glomers;
+using eddy::contains;
 
 namespace {
 

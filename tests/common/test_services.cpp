@@ -1,7 +1,7 @@
 #include "glomers/services.hpp"
 #include "glomers/testing.hpp"
 #include "tests/catch.hpp"
-#include "tests/eddy/net/services.hpp"
+#include "tests/eddy/cluster/services.hpp"
 #include "tests/errors.hpp"
 
 using namespace glomers;

@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "glomers/ensure.hpp"
-#include "tests/eddy/history/edn.hpp"
-#include "tests/eddy/history/history.hpp"
+#include "tests/eddy/check/edn.hpp"
+#include "tests/eddy/check/history.hpp"
 
 using namespace eddy;
 

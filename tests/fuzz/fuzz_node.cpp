@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "glomers/testing.hpp"
-#include "tests/eddy/net/services.hpp"
+#include "tests/eddy/cluster/services.hpp"
 
 using namespace glomers;
 

@@ -5,8 +5,9 @@
 #include <stdexcept>
 
 #include "tests/catch.hpp"
+#include "tests/eddy/check/tests/test_labelled_case.hpp"
+#include "tests/eddy/cli/options.hpp"
 #include "tests/eddy/run/options.hpp"
-#include "tests/eddy/workloads/test_labelled_case.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 #include "tests/fuzz/change_value.hpp"
 
@@ -36,7 +37,7 @@ TEST_CASE("a history with odd values is judged, or refused with the op that make
     INFO(odd.dump());
     try {
       const LabelledCase read = read_case(odd, workload, {});
-      const CheckResult result = check(workload, read.history, read.options);
+      const CheckResult result = check(checker_of(workload), read.history, read.options);
       REQUIRE(result.count("checker-failed") == 0);
       ++judged;
     } catch (const HistoryError&) {

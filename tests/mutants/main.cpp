@@ -9,8 +9,9 @@
 #include <set>
 #include <sstream>
 
-#include "tests/eddy/explore/explorer.hpp"
-#include "tests/eddy/history/history.hpp"
+#include "tests/eddy/check/history.hpp"
+#include "tests/eddy/cli/options.hpp"
+#include "tests/eddy/search/explore/explorer.hpp"
 #include "tests/eddy/search/fuzz.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/mutants/catalogue.hpp"
@@ -70,12 +71,11 @@ std::string sweep(Hunt hunt) {
   for (hunt.test.seed = 1; hunt.test.seed <= hunt.seeds; ++hunt.test.seed) {
     const eddy::TestOptions test =
         hunt.fuzzes ? eddy::draw_fuzz_test({hunt.test}, hunt.test.seed) : hunt.test;
-    const eddy::Results results = eddy::run_trial(test).results;
+    const eddy::Trial trial = eddy::run_trial(test);
+    const eddy::Results& results = trial.results;
     std::set<std::string> anomalies = results.anomalies();
-    if (results.traffic && results.traffic->messages_per_operation() > hunt.max_messages)
-      anomalies.insert("messages");
-    if (results.traffic && results.traffic->bytes_per_operation() > hunt.max_bytes)
-      anomalies.insert("bytes");
+    if (trial.traffic.messages_per_operation() > hunt.max_messages) anomalies.insert("messages");
+    if (trial.traffic.bytes_per_operation() > hunt.max_bytes) anomalies.insert("bytes");
     if (anomalies.empty() || results.is_inconclusive()) continue;
     return "seed " + std::to_string(hunt.test.seed) + ": " + eddy::joined(anomalies, ", ");
   }

@@ -8,9 +8,9 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/faults/nemesis.hpp"
-#include "tests/eddy/history/history.hpp"
-#include "tests/eddy/net/services.hpp"
+#include "tests/eddy/check/faults.hpp"
+#include "tests/eddy/check/history.hpp"
+#include "tests/eddy/cluster/services.hpp"
 
 namespace eddy {
 namespace {
@@ -302,13 +302,13 @@ std::optional<Explanation> dead_thread(const MessageLog& log) {
 }
 
 /// Whether a test may have failed because nodes share nothing.
-bool nodes_share_nothing(const TestOptions& options, const Results& results) {
+bool nodes_share_nothing(const Trial& trial) {
+  const TestOptions& options = trial.options;
+  const Results& results = trial.results;
   const bool needs_no_sharing = options.workload == "echo" || options.workload == "unique-ids";
-  if (needs_no_sharing || options.node_count == 1 || !results.traffic ||
-      results.explanations.empty())
-    return false;
+  if (needs_no_sharing || options.node_count == 1 || results.explanations.empty()) return false;
   const Explanation& first = results.explanations.front();
-  return results.traffic->servers.sent == 0 && first.part == "workload" &&
+  return trial.traffic.servers.sent == 0 && first.part == "workload" &&
          first.kind != mismatched_reply;
 }
 
@@ -466,12 +466,13 @@ void add_unanswered(const MessageLog& messages, Trial& trial) {
 
 }  // namespace
 
-void add_causes(const TestOptions& options, const MessageLog& messages, Trial& trial) {
+void add_causes(const MessageLog& messages, Trial& trial) {
+  const TestOptions& options = trial.options;
   Results& results = trial.results;
-  const double per_operation = results.traffic ? results.traffic->messages_per_operation() : 0;
+  const double per_operation = trial.traffic.messages_per_operation();
   const std::string note = note_on_repeats(options, messages, per_operation);
   if (!note.empty()) results.notes.push_back(note);
-  if (nodes_share_nothing(options, results))
+  if (nodes_share_nothing(trial))
     results.explanations.insert(
         results.explanations.begin(),
         {{"alone",

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "tests/eddy/report/message_log.hpp"
-#include "tests/eddy/run/results.hpp"
+#include "tests/eddy/run/trial.hpp"
 
 namespace eddy {
 
@@ -15,7 +15,7 @@ namespace eddy {
 /// - that nodes sent each other nothing, or that an exception ended a thread of one;
 /// - to which requests nodes did not reply;
 /// - to the notes, which message a node repeats too soon.
-void add_causes(const TestOptions& options, const MessageLog& messages, Trial& trial);
+void add_causes(const MessageLog& messages, Trial& trial);
 
 /// If a node has died, adds the last message that it received to the error.
 void add_last_message(const MessageLog& messages, Results& results);

@@ -9,9 +9,9 @@
 #include <set>
 #include <stdexcept>
 
+#include "tests/eddy/check/results.hpp"
 #include "tests/eddy/report/report.hpp"
-#include "tests/eddy/run/results.hpp"
-#include "tests/eddy/run/store.hpp"
+#include "tests/eddy/report/store.hpp"
 
 namespace eddy {
 namespace {

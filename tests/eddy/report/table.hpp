@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/eddy/json.hpp"
+#include "tests/eddy/check/json.hpp"
 
 namespace eddy {
 

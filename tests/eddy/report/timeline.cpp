@@ -8,7 +8,7 @@
 #include <set>
 #include <tuple>
 
-#include "tests/eddy/net/services.hpp"
+#include "tests/eddy/cluster/services.hpp"
 #include "tests/eddy/report/diagnosis.hpp"
 
 namespace eddy {

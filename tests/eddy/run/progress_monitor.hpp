@@ -10,8 +10,8 @@
 #include <string>
 #include <utility>
 
-#include "tests/eddy/json.hpp"
-#include "tests/eddy/time/scheduler.hpp"
+#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
 
 namespace eddy {
 

@@ -4,10 +4,10 @@
 #include <chrono>
 #include <initializer_list>
 
-#include "tests/eddy/faults/nemesis.hpp"
-#include "tests/eddy/run/results.hpp"
+#include "tests/eddy/check/faults.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
-#include "tests/text.hpp"
 
 namespace eddy {
 namespace {

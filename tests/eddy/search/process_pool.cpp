@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "tests/eddy/nodes/child_process.hpp"
-#include "tests/eddy/time/scheduler.hpp"
-#include "tests/process.hpp"
+#include "tests/eddy/cluster/child_process.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
 namespace {

@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "tests/eddy/json.hpp"
+#include "tests/eddy/check/json.hpp"
 
 namespace eddy {
 
@@ -18,7 +18,7 @@ using Job = std::function<Json(std::uint64_t number)>;
 using OnResult = std::function<bool(std::uint64_t number, const JobResult& result)>;
 
 /// Runs the jobs 0 to count - 1 in several copies of this process. So a node under test may crash,
-/// exit, or never return from a handler (run_test() limits its CPU time): that job then has an
+/// exit, or never return from a handler (run_trial() limits its CPU time): that job then has an
 /// error instead of a value. Calls back with each result, in any order, until that returns false.
 /// Throws Interrupted after Ctrl-C if catch_interrupts() was called. Also calls `on_wait` at least
 /// once per second.

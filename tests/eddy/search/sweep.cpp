@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/eddy/run/results.hpp"
+#include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {

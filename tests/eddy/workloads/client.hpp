@@ -10,8 +10,7 @@
 #include <vector>
 
 #include "glomers/message.hpp"
-#include "tests/eddy/history/history.hpp"
-#include "tests/eddy/time/scheduler.hpp"
+#include "tests/eddy/check/history.hpp"
 
 namespace eddy {
 
@@ -120,7 +119,5 @@ void call(ClientPort& port, const Invocation& invocation, Request request, Done 
 /// schema without a type accepts any reply.
 void set_up(ClientPort& port, std::span<const Request> requests,
             const std::function<void(std::optional<std::string> error)>& done);
-
-inline constexpr const char* malformed_reply = "malformed-reply";
 
 }  // namespace eddy

@@ -16,10 +16,10 @@
 #include <memory>
 #include <stdexcept>
 
-#include "tests/eddy/nodes/child_process.hpp"
-#include "tests/eddy/time/scheduler.hpp"
+#include "tests/eddy/cluster/child_process.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/workloads/workload.hpp"
-#include "tests/process.hpp"
 
 namespace eddy {
 namespace {
@@ -252,9 +252,9 @@ WorkloadKind program_kind(const std::string& file) {
   // The name is also that of a directory in the store, beside the link `latest`.
   std::string name = std::filesystem::path(file).stem();
   if (name.starts_with('.') || name == "latest") name = "workload-" + name;
-  return {.name = name,
-          .make = [file](const auto& options) { return make_program(file, options); },
-          .check = [file](const auto& history, const auto&) { return check_with(file, history); }};
+  const auto check = [file](const auto& history, const auto&) { return check_with(file, history); };
+  return {.checker = {.name = name, .check = check, .is_custom = true},
+          .make = [file](const auto& options) { return make_program(file, options); }};
 }
 
 }  // namespace eddy

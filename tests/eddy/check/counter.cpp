@@ -1,0 +1,242 @@
+// The checkers of g-counter and pn-counter.
+
+#include <algorithm>
+
+#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/faults.hpp"
+#include "tests/eddy/check/stale_reads.hpp"
+
+namespace eddy {
+namespace {
+
+/// The sum, or the limit of 64 bits that it exceeds.
+std::int64_t saturating_add(std::int64_t a, std::int64_t b) {
+  std::int64_t sum = 0;
+  if (!__builtin_add_overflow(a, b, &sum)) return sum;
+  return a < 0 ? INT64_MIN : INT64_MAX;
+}
+
+[[noreturn]] void throw_overflow() {
+  throw CheckerError("sum-overflow", "a possible sum does not fit into 64 bits");
+}
+
+std::int64_t checked_add(std::int64_t a, std::int64_t b) {
+  const std::int64_t sum = saturating_add(a, b);
+  if (sum == INT64_MIN || sum == INT64_MAX) throw_overflow();
+  return sum;
+}
+
+/// The op's value. `words` follow the name of the client.
+std::int64_t integer_of(const Op& op, const char* error, const std::string& words) {
+  if (!is_integer(op.value))
+    throw CheckerError(error, Sentence("{} {} {}, which is not an integer", client_of(op), words,
+                                       quote(op.value)));
+  if (!is_int64(op.value)) throw_overflow();
+  return op.value.get<std::int64_t>();
+}
+
+struct Range {
+  std::int64_t low;
+  std::int64_t high;  ///< inclusive
+};
+
+/// The sums that a final read may return, in ascending order and with a gap between any two ranges.
+std::vector<Range> acceptable_sums(const History& history) {
+  constexpr std::size_t max_ranges = 65'536;  // adds of 1, 3, 9, 27, ... double their number each
+  std::int64_t acknowledged = 0;
+  std::vector<std::int64_t> indefinite;
+  for (const Op& op : history) {
+    if (op.process == nemesis_process || op.f != "add") continue;
+    if (op.type != OpType::ok && op.type != OpType::info) continue;
+    const std::int64_t delta = integer_of(op, "non-integer-delta", "added");
+    if (op.type == OpType::ok)
+      acknowledged = checked_add(acknowledged, delta);
+    else
+      indefinite.push_back(delta);
+  }
+  std::vector<Range> sums = {{acknowledged, acknowledged}};
+  for (const std::int64_t delta : indefinite) {
+    std::vector<Range> all = sums;
+    for (const auto& [low, high] : sums)
+      all.push_back({checked_add(low, delta), checked_add(high, delta)});
+    std::ranges::sort(all, [](Range a, Range b) { return a.low < b.low; });
+    sums.clear();
+    for (const Range& range : all)
+      if (sums.empty() || range.low > sums.back().high + 1)
+        sums.push_back(range);
+      else
+        sums.back().high = std::max(sums.back().high, range.high);
+    if (sums.size() > max_ranges)
+      throw CheckerError("too-many-acceptable-sums",
+                         "the adds with unknown outcomes allow too many different sums");
+  }
+  return sums;
+}
+
+/// Explains why a final read is wrong: the sum of the adds, and the only add that equals the
+/// difference.
+Sentence explain_wrong_sum(const History& history, const std::vector<Range>& sums,
+                           std::int64_t read) {
+  const std::int64_t low = sums.front().low;
+  const std::int64_t high = sums.back().high;
+  if (low < read && read < high)
+    return "no combination of the adds with unknown outcomes gives that sum.";
+  if (low != high) return Sentence("the adds sum to at least {} and at most {}.", low, high);
+  const Sentence sum("the adds sum to {}.", low);
+  if (read > low) return sum;
+  // Without a sign the difference cannot overflow.
+  const std::uint64_t missing = static_cast<std::uint64_t>(low) - static_cast<std::uint64_t>(read);
+  std::vector<const Op*> candidates;
+  for (const Op& op : history)
+    if (op.f == "add" && op.type == OpType::ok && op.value == missing) candidates.push_back(&op);
+  if (candidates.size() != 1) return sum;
+  return Sentence("{} The difference of {} equals the add of {}.", sum, missing,
+                  client_of(*candidates.front()));
+}
+
+/// Finds reads that are wrong whatever the order of the adds. Maelstrom judges only the final ones.
+void check_all_reads(const History& history, CheckResult& result) {
+  const std::vector<std::size_t> pairs = pair_ops(history);
+  std::int64_t least = 0;  // that the adds begun so far allow
+  std::int64_t greatest = 0;
+  std::map<std::int64_t, std::int64_t> own_adds;   // acknowledged, by process
+  std::map<std::int64_t, std::int64_t> last_read;  // by process
+  std::size_t last_kill = 0;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op& op = history[i];
+    if (op.process == nemesis_process) {
+      const FaultKind* const fault = fault_begun_by(op);
+      if (!fault || !fault->has(FaultKind::kills)) continue;
+      last_read.clear();  // a node that has lost its memory may lag behind for a while
+      last_kill = i;
+    } else if (op.f == "add" && is_int64(op.value)) {
+      const auto delta = op.value.get<std::int64_t>();
+      const bool has_failed = pairs[i] != unpaired && history[pairs[i]].type == OpType::fail;
+      std::int64_t& limit = delta < 0 ? least : greatest;
+      if (op.type == OpType::invoke && !has_failed) limit = saturating_add(limit, delta);
+      std::int64_t& own = own_adds[op.process];
+      if (op.type == OpType::ok) own = saturating_add(own, delta);
+    } else if (op.f == "read" && op.type == OpType::ok) {
+      const Sentence who_read("{} read {}", client_of(op), quote(op.value));
+      if (!is_integer(op.value)) {
+        result.add_strict_only("non-integer-read", who_read + ".", {{"value", op.value}});
+        continue;
+      }
+      // An integer beyond 64 bits is impossible, too.
+      const std::int64_t value = is_int64(op.value) ? op.value.get<std::int64_t>() : INT64_MAX;
+      if (value < least || value > greatest)
+        result.add_strict_only(
+            "impossible-read",
+            Sentence("{}, but the adds so far allow only {} to {}.", who_read, least, greatest),
+            {{"value", op.value}, {"least", least}, {"greatest", greatest}});
+      if (least < 0) continue;  // the counter may go down
+      if (const std::int64_t own = own_adds[op.process]; value < own)
+        result.add_strict_only(
+            "own-add-missing",
+            Sentence("{}, although its own acknowledged adds sum to {}.", who_read, own),
+            {{"value", value}, {"own-adds", own}});
+      // The reply to a request from before a kill may date from before it, too.
+      if (pairs[i] < last_kill) continue;
+      const auto last = last_read.emplace(op.process, value).first;
+      if (value < last->second)
+        result.add_strict_only(
+            "went-back",
+            Sentence("{} after {}, although nothing was subtracted.", who_read, last->second),
+            {{"value", value}, {"before", last->second}});
+      last->second = value;
+    }
+  }
+}
+
+/// Every final read of a counter must return the sum of all acknowledged adds, plus any of the adds
+/// with an unknown outcome.
+///
+/// Figures: "error-count", "errors" (ops), "final-reads" and "acceptable" (the possible
+/// sums, as closed ranges in ascending order). Throws CheckerError if Maelstrom's checker would
+/// fail: "non-integer-final-read", "non-integer-delta", "sum-overflow" (64 bits),
+/// "too-many-acceptable-sums".
+CheckResult check_counter(const History& history, const CheckOptions&) {
+  std::vector<const Op*> reads;  // the final ones
+  for (const Op& op : history) {
+    if (op.process == nemesis_process || !op.final || op.type != OpType::ok) continue;
+    integer_of(op, "non-integer-final-read", "read");
+    reads.push_back(&op);
+  }
+  const std::vector<Range> sums = acceptable_sums(history);
+  Json errors = Json::array();
+  Json values = Json::array();
+  Json acceptable = Json::array();
+  for (const auto& [low, high] : sums) acceptable.push_back(Json::array({low, high}));
+  CheckResult result;
+  check_all_reads(history, result);
+  for (const Op* read : reads) {
+    values.push_back(read->value);
+    const Sentence who_read("{} read {} at the end", client_of(*read), quote(read->value));
+    const auto value = read->value.get<std::int64_t>();
+    if (std::ranges::none_of(sums,
+                             [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
+      errors.push_back(to_json(*read));
+      const Sentence sentence("{}, but {}", who_read, explain_wrong_sum(history, sums, value));
+      result.add("final-read", sentence,
+                 {{"value", value}, {"least", sums.front().low}, {"greatest", sums.back().high}});
+    }
+    const Op& first = *reads.front();
+    if (read->value != first.value)
+      result.add_strict_only(
+          "final-reads-differ",
+          Sentence("{}, and {} read {}.", who_read, client_of(first), quote(first.value)),
+          {{"value", read->value}, {"other", first.value}});
+  }
+  result.figures = {{"error-count", errors.size()},
+                    {"errors", errors},
+                    {"final-reads", values},
+                    {"acceptable", acceptable}};
+  return result;
+}
+
+/// While all nodes are connected, no read may miss adds that were acknowledged 5 s before.
+CheckResult check_sum_propagation(const History& history, const NetworkInfo& network) {
+  struct Known {
+    std::int64_t sum;
+    std::int64_t time_ns;
+  };
+  StaleReads stale(history, network, {.limit = 5s});
+  std::vector<Known> known = {{0, 0}};  // the sum after each acknowledged add
+  for_each_ok(history, [&](const Op& begin, const Op& end) {
+    if (end.f == "add")
+      known.push_back({known.back().sum + begin.value.get<std::int64_t>(), end.time_ns});
+    if (end.f != "read" || !is_int64(end.value)) return;
+    const auto read = end.value.get<std::int64_t>();
+    const auto higher = std::upper_bound(known.begin(), known.end(), read,
+                                         [](std::int64_t a, const Known& b) { return a < b.sum; });
+    if (higher == known.end() || !stale.is_stale(begin, higher->time_ns)) return;
+    stale.add(begin, Sentence("read {}, less than the sum {} of the adds by", read, higher->sum),
+              higher->time_ns, {{"read", read}});
+  });
+  return stale.result();
+}
+
+}  // namespace
+
+Checker g_counter_checker() {
+  return {.name = "g-counter",
+          .check = check_counter,
+          .recognizes =
+              [](const Op& op) {
+                if (op.f == "read") return op.value.is_number();
+                return op.f == "add" && !(is_int64(op.value) && op.value.get<std::int64_t>() < 0);
+              },
+          .check_propagation = check_sum_propagation,
+          .check_final_reads = check_final_growing_sums};
+}
+
+Checker pn_counter_checker() {
+  return {
+      .name = "pn-counter",
+      .check = check_counter,
+      .recognizes =
+          [](const Op& op) { return op.f == "add" || (op.f == "read" && op.value.is_number()); },
+      .check_final_reads = check_final_sums};
+}
+
+}  // namespace eddy

@@ -1,0 +1,137 @@
+#include "tests/eddy/check/faults.hpp"
+
+#include <fmt/format.h>
+
+#include <stdexcept>
+
+namespace eddy {
+namespace {
+
+/// The same effect on each node that the value names, or on all nodes if it is a probability.
+auto nodes_are(const char* effect) {
+  return [effect](const Json& value) {
+    Effects effects;
+    if (value.is_number()) effects[""] = effect;
+    for (const auto& [key, item] : value.items())
+      if (value.is_object() || item.is_string())
+        effects[value.is_object() ? key : item.get<std::string>()] = effect;
+    return effects;
+  };
+}
+
+Effects effects_of_cut(const Json& value) {
+  if (!value.contains("cut")) return {{"", ""}};  // Maelstrom's own format
+  const auto cut = value["cut"].get<Cut>();
+  std::map<std::string, std::map<std::string, std::set<std::string>>> others;  // by node and effect
+  for (const auto& [from, to] : cut) {
+    const bool is_mutual = cut.contains({to, from});
+    others[from][is_mutual ? "cut off from" : "unable to send to"].insert(to);
+    others[to][is_mutual ? "cut off from" : "unable to receive from"].insert(from);
+  }
+  Effects effects;
+  for (const auto& [node, by_effect] : others) {
+    std::vector<std::string> parts;
+    for (const auto& [effect, names] : by_effect)
+      parts.push_back(effect + ' ' + joined(names, " "));
+    effects[node] = joined(parts, ", ");
+  }
+  return effects;
+}
+
+Effects effects_of_stall(const Json& value) {
+  Effects effects = effects_of_cut(value);
+  for (auto& [node, effect] : effects) effect += " (stalled)";
+  return effects;
+}
+
+Effects effects_of_services(const Json& how) {
+  if (how == "slow") return {{"", "using slow services"}};
+  if (how == "refusing") return {{"", "using services that refused requests"}};
+  return {{"", "using services that lost messages"}};
+}
+
+Effects effects_of_skew(const Json& rates) {
+  Effects effects;
+  for (const auto& [node, rate] : rates.items())
+    if (rate.is_number())
+      effects[node] =
+          fmt::format("on a clock running at {:.1f} % of normal speed", 100 * rate.get<double>());
+  return effects;
+}
+
+const std::vector<FaultKind>& fault_kinds() {
+  using enum FaultKind::Trait;
+  static const std::vector<FaultKind> kinds = {
+      {"partition", effects_of_cut, between_nodes | only_loses},
+      {"one-way", effects_of_cut, between_nodes | only_loses},
+      {"stall", effects_of_stall, between_nodes},
+      {"loss", nodes_are("on links that lose messages"), only_loses},
+      {"duplicate", nodes_are("on links that duplicate messages"), between_nodes},
+      {"reorder", nodes_are("on links that reorder messages")},
+      {"hold", nodes_are("on links that hold back messages"), between_nodes},
+      {"slow", nodes_are("on slow links")},
+      {"services", effects_of_services},
+      {"pause", nodes_are("paused"), stops, "pause", "resume"},
+      {"kill", nodes_are("dead"), stops | kills, "kill", "start"},
+      {"skew", effects_of_skew, simulated},
+      {"power-failure", nodes_are("without power"), stops | kills | loses_unsynced | simulated},
+      {"crash-stop", nodes_are("dead"), stops | kills | permanent, "crash-stop"}};
+  return kinds;
+}
+
+}  // namespace
+
+std::vector<std::string> fault_names() {
+  std::vector<std::string> names;
+  for (const FaultKind& kind : fault_kinds()) names.push_back(kind.name);
+  return names;
+}
+
+const FaultKind& fault_kind(const std::string& name) {
+  for (const FaultKind& kind : fault_kinds())
+    if (kind.name == name) return kind;
+  throw std::invalid_argument(fmt::format("no fault '{}'", name));
+}
+
+const FaultKind* fault_begun_by(const Op& op) {
+  for (const FaultKind& kind : fault_kinds())
+    if (kind.begin_f == op.f) return &kind;
+  return nullptr;
+}
+
+std::vector<std::string> faults_with(FaultKind::Trait trait, std::vector<std::string> names) {
+  std::erase_if(names, [&](const std::string& name) { return !fault_kind(name).has(trait); });
+  return names;
+}
+
+std::string FaultSpan::effect_on(const std::string& node) const {
+  const auto effect = effects.find(effects.contains("") ? "" : node);
+  return effect == effects.end() ? "" : effect->second;
+}
+
+std::vector<FaultSpan> fault_spans(const History& history) {
+  std::vector<FaultSpan> spans;
+  std::map<std::string, std::size_t> open;  // by the op that ends it
+  for (const Op& op : history) {
+    if (op.process != nemesis_process) continue;
+    if (const auto span = open.extract(op.f)) spans[span.mapped()].ended_ns = op.time_ns;
+    const FaultKind* const kind = fault_begun_by(op);
+    if (!kind) continue;
+    if (kind->has(FaultKind::permanent)) {
+      spans.push_back({.kind = kind, .began_ns = op.time_ns, .value = op.value});
+      continue;
+    }
+    const auto [span, begins] = open.emplace(kind->end_f, spans.size());
+    if (!begins && spans[span->second].value.is_structured()) {  // it changes
+      spans[span->second].ended_ns = op.time_ns;
+      span->second = spans.size();
+    }
+    // Maelstrom records a beginning twice, and says only the second time what it does.
+    if (span->second == spans.size()) spans.push_back({kind, op.time_ns});
+    spans[span->second].value = op.value;
+  }
+  for (FaultSpan& span : spans) span.effects = span.kind->effects(span.value);
+  return spans;
+}
+
+}  // namespace eddy

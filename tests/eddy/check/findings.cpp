@@ -1,0 +1,68 @@
+#include "tests/eddy/check/findings.hpp"
+
+#include <utility>
+
+namespace eddy {
+
+Json to_json(Verdict verdict) {
+  return verdict == Verdict::unknown ? Json("unknown") : Json(verdict == Verdict::valid);
+}
+
+Json to_json(const Finding& finding) {
+  Json json = {{"kind", finding.kind},
+               {"operations", finding.operations},
+               {"nodes", finding.nodes},
+               {"values", finding.values},
+               {"text", finding.text}};
+  if (finding.strict_only) json["strict-only"] = true;
+  if (finding.count > 1) json["more"] = finding.count - 1;
+  return json;
+}
+
+Json to_json(const CheckResult& result) {
+  Json json = result.figures;
+  json["valid"] = to_json(result.verdict);
+  for (const auto& [kind, findings] : result.findings)
+    for (const Finding& finding : findings) json["explanations"].push_back(to_json(finding));
+  return json;
+}
+
+void CheckResult::add(const std::string& kind, const Sentence& sentence, Json values) {
+  add_strict_only(kind, sentence, std::move(values));
+  findings[kind].back().strict_only = false;
+  verdict = Verdict::invalid;
+}
+
+void CheckResult::add_strict_only(const std::string& kind, const Sentence& sentence, Json values) {
+  constexpr std::size_t max_examples = 8;
+  std::vector<Finding>& examples = findings[kind];
+  if (examples.size() == max_examples)
+    ++examples.back().count;
+  else
+    examples.push_back({kind, sentence.text(), sentence.operations(), sentence.nodes(),
+                        std::move(values), /*strict_only=*/true});
+}
+
+void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Json values) {
+  for (auto& [kind, examples] : findings)
+    for (Finding& finding : examples) finding.strict_only = true;
+  add(error, sentence, std::move(values));
+  verdict = Verdict::unknown;
+  figures["error"] = error;
+}
+
+std::size_t CheckResult::count(const std::string& kind) const {
+  std::size_t count = 0;
+  if (const auto found = findings.find(kind); found != findings.end())
+    for (const Finding& finding : found->second) count += finding.count;
+  return count;
+}
+
+std::vector<std::string> CheckResult::kinds() const {
+  std::vector<std::string> names;
+  for (const auto& [kind, examples] : findings)
+    if (!examples.front().strict_only) names.push_back(kind);
+  return names;
+}
+
+}  // namespace eddy

@@ -1,0 +1,200 @@
+#include "tests/eddy/check/history.hpp"
+
+#include <algorithm>
+#include <sstream>
+#include <unordered_map>
+#include <utility>
+
+namespace eddy {
+namespace {
+
+[[noreturn]] void reject(const std::string& name, const std::string& rule, const Json& value) {
+  throw HistoryError(fmt::format("field `{}` must be {}, not {}", name, rule, quote(value)));
+}
+
+const Json& field(const Json& json, const char* name) {
+  const Json* const value = find_ptr(json, name);
+  if (!value) throw HistoryError(fmt::format("field `{}` is missing", name));
+  return *value;
+}
+
+std::int64_t integer_field(const Json& json, const char* name) {
+  const Json& value = field(json, name);
+  if (!is_int64(value)) reject(name, "a 64-bit integer", value);
+  return value.get<std::int64_t>();
+}
+
+/// Limited so that the difference of two times fits into 64 bits.
+std::int64_t time_field(const Json& json) {
+  constexpr std::int64_t limit_ns = std::int64_t{1} << 62;
+  const std::int64_t time_ns = integer_field(json, "time");
+  if (time_ns <= -limit_ns || time_ns >= limit_ns)
+    reject("time", "less than 146 years from 0", time_ns);
+  return time_ns;
+}
+
+bool flag(const Json& json, const char* name) {
+  const Json value = json.value(name, Json());
+  if (!value.is_null() && !value.is_boolean()) reject(name, "true or false", value);
+  return value == true;
+}
+
+OpType type_field(const Json& json) {
+  const Json& value = field(json, "type");
+  for (const OpType type : {OpType::invoke, OpType::ok, OpType::fail, OpType::info})
+    if (value == to_string(type)) return type;
+  reject("type", "invoke, ok, fail or info", value);
+}
+
+std::int64_t process_field(const Json& json) {
+  const Json& value = field(json, "process");
+  if (value == "nemesis") return nemesis_process;
+  if (!is_int64(value) || value < 0)
+    reject("process", "an integer from 0 on, or \"nemesis\"", value);
+  return value.get<std::int64_t>();
+}
+
+std::string name_of(const Op& op) {
+  std::string process = "the nemesis";
+  if (op.process != nemesis_process) process = fmt::format("process {}", op.process);
+  return fmt::format("op {} ({} {}, {})", op.index, to_string(op.type), op.f, process);
+}
+
+}  // namespace
+
+const char* to_string(OpType type) {
+  constexpr const char* names[] = {"invoke", "ok", "fail", "info"};
+  return names[static_cast<int>(type)];
+}
+
+OpError::OpError(const Op& op, const std::string& what)
+    : HistoryError(fmt::format("{}: {}", name_of(op), what)), index(op.index) {}
+
+Json to_json(const Op& op) {
+  Json json = {{"index", op.index}, {"time", op.time_ns},    {"type", to_string(op.type)},
+               {"f", op.f},         {"process", op.process}, {"value", op.value}};
+  if (op.process == nemesis_process) json["process"] = "nemesis";
+  if (op.final) json["final"] = true;
+  if (op.seek_to_beginning) json["seek-to-beginning"] = true;
+  if (!op.error.is_null()) json["error"] = op.error;
+  if (!op.committed.is_null()) json["committed"] = op.committed;
+  if (!op.unrequested.is_null()) json["unrequested"] = op.unrequested;
+  return json;
+}
+
+Op op_from_json(const Json& json) {
+  if (!json.is_object()) throw HistoryError("not a JSON object: " + quote(json));
+  Op op;
+  op.index = integer_field(json, "index");
+  op.time_ns = time_field(json);
+  op.type = type_field(json);
+  op.process = process_field(json);
+  const Json& f = field(json, "f");
+  if (!is_text(f)) reject("f", "a string", f);
+  op.f = f.get<std::string>();
+  op.value = json.value("value", Json());
+  op.final = flag(json, "final");
+  op.seek_to_beginning = flag(json, "seek-to-beginning");
+  op.error = json.value("error", Json());
+  op.committed = json.value("committed", Json());
+  op.unrequested = json.value("unrequested", Json());
+  return op;
+}
+
+History read_history(const std::string& jsonl) {
+  History history;
+  std::istringstream lines(jsonl);
+  for (std::string text; std::getline(lines, text);) {
+    const std::size_t line = history.size() + 1;
+    try {
+      history.push_back(op_from_json(parse_exactly(text)));
+    } catch (const JsonError& error) {
+      const std::size_t at = std::min(error.byte, text.size());
+      const std::string rest =
+          at == text.size() ? "the text ends here" : abbreviate(text.substr(at));
+      throw HistoryError(
+          fmt::format("line {}, column {}: {}: {}", line, at + 1, error.what(), rest));
+    } catch (const HistoryError& error) {
+      throw HistoryError(fmt::format("line {}: {}", line, error.what()));
+    }
+  }
+  return history;
+}
+
+std::string to_jsonl(const History& history) {
+  std::string text;
+  for (const Op& op : history) text += json_text(to_json(op)) + '\n';
+  return text;
+}
+
+std::vector<std::size_t> pair_ops(const History& history) {
+  std::vector<std::size_t> pairs(history.size(), unpaired);
+  std::unordered_map<std::int64_t, std::size_t> open;  // by process
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op& op = history[i];
+    if (i > 0 && op.index <= history[i - 1].index)
+      throw OpError(op, "must have a higher index than the op before it");
+    if (op.process == nemesis_process) continue;
+    const auto begun = open.find(op.process);
+    if (op.type == OpType::invoke) {
+      if (begun != open.end())
+        throw OpError(op, "begins before the previous operation of its process has ended");
+      open[op.process] = i;
+    } else if (begun != open.end()) {
+      const std::string& f = history[begun->second].f;
+      if (f != op.f) throw OpError(op, fmt::format("completes an operation that began as `{}`", f));
+      pairs[i] = begun->second;
+      pairs[begun->second] = i;
+      open.erase(begun);
+    } else if (op.type != OpType::info) {
+      throw OpError(op, "completes an operation that never began");
+    }
+  }
+  return pairs;
+}
+
+std::vector<OpPair> completed_ops(const History& history) {
+  const std::vector<std::size_t> pairs = pair_ops(history);
+  std::vector<OpPair> completed;
+  for (std::size_t i = 0; i < history.size(); ++i)
+    if (pairs[i] < i) completed.push_back({history[pairs[i]], history[i]});
+  return completed;
+}
+
+const Op* find_op(const History& history, std::int64_t index) {
+  const auto op = std::ranges::lower_bound(history, index, {}, &Op::index);
+  return op != history.end() && op->index == index ? &*op : nullptr;
+}
+
+Sentence& Sentence::operator+=(const Sentence& more) {
+  text_ += more.text_;
+  add_operations(more);
+  return *this;
+}
+
+void Sentence::add_operations(const Sentence& more) {
+  for (std::size_t i = 0; i < more.operations_.size(); ++i) {
+    const std::int64_t operation = more.operations_[i];
+    if (contains(operations_, operation)) continue;
+    operations_.push_back(operation);
+    if (!more.nodes_.empty()) nodes_.push_back(more.nodes_[i]);
+  }
+}
+
+Sentence mention(const Op& op, std::string words) {
+  Sentence sentence = std::move(words);
+  sentence.operations_ = {op.index};
+  if (!op.node.empty()) sentence.nodes_ = {op.node};
+  return sentence;
+}
+
+Sentence client_of(const Op& op) {
+  if (op.node.empty()) return mention(op, fmt::format("process {}", op.process));
+  return mention(op, fmt::format("{} of {}", op.client, op.node));
+}
+
+std::string in_seconds(std::int64_t time_ns) {
+  return fmt::format("{:.3f} s", static_cast<double>(time_ns) * 1e-9);
+}
+
+}  // namespace eddy

@@ -1,0 +1,162 @@
+#include "tests/eddy/check/json.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace eddy {
+namespace {
+
+std::string without_marks(std::string text) {
+  for (std::size_t at = 0; (at = text.find(long_integer_mark, at)) != std::string::npos;)
+    text.replace(at, long_integer_mark.size(), "\uFFFD");
+  return text;
+}
+
+/// Builds a value as Json::parse() does, but with integers of any length.
+class ExactParser : public nlohmann::json_sax<Json> {
+ public:
+  ExactParser(std::size_t levels, bool* has_more) : levels_(levels), has_more_(has_more) {}
+
+  Json take_value() { return std::move(value_); }
+
+  bool null() override { return add(nullptr); }
+  bool boolean(bool value) override { return add(value); }
+  bool number_integer(std::int64_t value) override { return add(value); }
+  bool number_unsigned(std::uint64_t value) override { return add(value); }
+  bool number_float(double value, const std::string& text) override {
+    const bool is_integer = text.find_first_of(".eE") == std::string::npos;
+    return is_integer ? add(std::string(long_integer_mark) + text) : add(value);
+  }
+  bool string(std::string& value) override { return add(without_marks(std::move(value))); }
+  bool binary(Json::binary_t& value) override { return add(std::move(value)); }
+
+  bool start_object(std::size_t) override { return open(Json::object()); }
+  bool key(std::string& name) override {
+    key_ = without_marks(std::move(name));
+    return true;
+  }
+  bool end_object() override { return close(); }
+  bool start_array(std::size_t) override { return open(Json::array()); }
+  bool end_array() override { return close(); }
+
+  bool parse_error(std::size_t bytes_read, const std::string&,
+                   const Json::exception& error) override {
+    if (has_more_ && open_.empty() && value_.is_object()) {
+      *has_more_ = true;
+      return false;
+    }
+    const bool is_syntax = dynamic_cast<const Json::parse_error*>(&error) != nullptr;
+    throw JsonError(is_syntax ? "not valid JSON" : "number out of range",
+                    bytes_read > 0 ? bytes_read - 1 : 0);
+  }
+
+ private:
+  bool add(Json value) {
+    place() = std::move(value);
+    return true;
+  }
+
+  bool open(Json empty) {
+    if (open_.size() == levels_)
+      throw JsonError(fmt::format("nested deeper than {} levels", levels_), 0);
+    Json& place = this->place();
+    place = std::move(empty);
+    open_.push_back(&place);
+    return true;
+  }
+
+  bool close() {
+    open_.pop_back();
+    return true;
+  }
+
+  /// Where the next value belongs.
+  Json& place() {
+    if (open_.empty()) return value_;
+    Json& parent = *open_.back();
+    return parent.is_array() ? parent.emplace_back() : parent[key_];
+  }
+
+  std::size_t levels_;
+  bool* has_more_;
+  Json value_;
+  std::vector<Json*> open_;  ///< the arrays and objects that have not ended yet
+  std::string key_;
+};
+
+/// Writes long integers as numbers in text that dump() has made.
+std::string with_long_integers(std::string text) {
+  const std::string quoted_mark = '"' + std::string(long_integer_mark);
+  for (std::size_t at = 0; (at = text.find(quoted_mark, at)) != std::string::npos;) {
+    text.erase(at, quoted_mark.size());
+    text.erase(text.find('"', at), 1);
+  }
+  return text;
+}
+
+/// Replaces -0.0 by 0.0, also within lists and objects.
+Json without_minus_zero(Json value) {
+  if (value.is_number_float() && value == 0.0) return 0.0;
+  if (value.is_structured())
+    for (Json& part : value) part = without_minus_zero(std::move(part));
+  return value;
+}
+
+}  // namespace
+
+bool is_long_integer(const Json& json) {
+  return json.is_string() && json.get_ref<const std::string&>().starts_with(long_integer_mark);
+}
+
+Json parse_exactly(std::string_view text, std::size_t levels, bool* has_more) {
+  ExactParser parser(levels, has_more);
+  Json::sax_parse(text, &parser);
+  return parser.take_value();
+}
+
+std::optional<Json> try_parse(std::string_view text) {
+  try {
+    return parse_exactly(text);
+  } catch (const JsonError&) {
+    return std::nullopt;
+  }
+}
+
+std::string json_text(const Json& json, int indent) {
+  return with_long_integers(json.dump(indent, ' ', false, Json::error_handler_t::replace));
+}
+
+std::string json_text(const glomers::Message& message) {
+  return with_long_integers(to_line(message));
+}
+
+std::string canonical_text(const Json& value) {
+  std::string text = json_text(value);
+  return text.find("-0.0") == std::string::npos ? text : json_text(without_minus_zero(value));
+}
+
+std::size_t text_size(const Json& json) {
+  const auto string_size = [](const std::string& text) {
+    const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+    return std::ranges::all_of(text, is_plain) ? text.size() + 2 : json_text(Json(text)).size();
+  };
+  if (json.is_string()) return string_size(json.get_ref<const std::string&>());
+  if (is_int64(json)) return fmt::format_int(json.get<std::int64_t>()).size();
+  if (json.is_null()) return 4;
+  if (json.is_boolean()) return json.get<bool>() ? 4 : 5;
+  if (!json.is_structured()) return json_text(json).size();
+  std::size_t size = 1 + std::max<std::size_t>(json.size(), 1);  // brackets and commas
+  for (auto part = json.begin(); part != json.end(); ++part)
+    size += (json.is_object() ? string_size(part.key()) + 1 : 0) + text_size(*part);
+  return size;
+}
+
+bool same_value(const Json& a, const Json& b) {
+  return canonical_text(a) == canonical_text(b);
+}
+
+std::string quote(const Json& value) {
+  return abbreviate(json_text(value));
+}
+
+}  // namespace eddy

@@ -1,0 +1,445 @@
+#include <set>
+#include <unordered_map>
+
+#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/kafka/kafka_history.hpp"
+#include "tests/eddy/check/txn/txn_cycles.hpp"
+#include "tests/eddy/check/values.hpp"
+
+namespace eddy {
+namespace {
+
+// Errors that Maelstrom reports. ------------------------------------------------------------------
+
+/// Names the operations that first saw the message at each of its offsets, without any words.
+Sentence sightings_of(const KafkaMessage& message) {
+  Sentence sightings;
+  for (const auto& [offset, op] : message.offsets) sightings += mention(*op->completion, "");
+  return sightings;
+}
+
+/// duplicate: a message has several offsets.
+void find_duplicates(const KafkaLog& log, CheckResult& result) {
+  for (const KafkaMessage& message : log.messages) {
+    const std::size_t count = message.offsets.size();
+    if (count < 2) continue;
+    result.add("duplicate",
+               Sentence("{} has {} offsets, from {} to {}.", message.name(), count,
+                        message.offsets.begin()->first, message.last_offset()) +
+                   sightings_of(message),
+               message.values());
+  }
+}
+
+/// inconsistent-offsets: an offset has several messages.
+void find_inconsistent_offsets(const KafkaLog& log, CheckResult& result) {
+  for (const auto& [offset, slot] : log.slots) {
+    if (slot.messages.size() < 2) continue;
+    Json values = Json::array();
+    Sentence sightings;
+    for (const KafkaMessage* message : slot.messages) {
+      values.push_back(message->value);
+      sightings += sightings_of(*message);
+    }
+    result.add("inconsistent-offsets",
+               Sentence("{} has {} messages at offset {}: {}.", log.name(), values.size(), offset,
+                        quote(values)) +
+                   sightings,
+               {{"key", log.key}, {"offset", offset}, {"values", values}});
+  }
+}
+
+/// lost-write: polls never returned the message, though they returned later ones.
+void find_lost_writes(const KafkaLog& log, CheckResult& result) {
+  std::int64_t last_polled = -1;
+  for (const KafkaMessage& message : log.messages)
+    if (message.polled && !message.offsets.empty())
+      last_polled = std::max(last_polled, message.offsets.begin()->first);
+  for (const KafkaMessage& message : log.messages) {
+    // The real checker does not notice that null or false was polled.
+    const bool is_noticed = !message.value.is_null() && message.value != false;
+    if (message.polled && is_noticed) continue;
+    if (!message.sender || message.offsets.empty() || message.last_offset() > last_polled) continue;
+    result.add(
+        "lost-write",
+        Sentence(
+            "{} {} (offset {}), which {} had sent. Polls returned messages up to offset {}.",
+            message.polled ? "Maelstrom does not notice that a poll returned" : "no poll returned",
+            message.name(), message.last_offset(), message.sender->client(), last_polled),
+        message.values());
+  }
+}
+
+/// unseen: polls never returned an acknowledged message, up to the end of the history. Returns
+/// their number for each key.
+Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
+  // The real checker also reports what the last operation polls of a key that appears only there.
+  std::set<const KafkaLog*> logs;
+  std::set<const KafkaLog*> new_logs;
+  for (const KafkaOp& op : history.ops) {
+    if (!op.ok() || !op.is_access()) continue;
+    new_logs.clear();
+    for (const KafkaRecord& sent : op.sends) logs.insert(sent.message->log);
+    for (const KafkaRecord& polled : op.polls)
+      if (logs.insert(polled.message->log).second) new_logs.insert(polled.message->log);
+  }
+
+  Json counts = Json::object();
+  for (const KafkaLog& log : history.logs)
+    for (const KafkaMessage& message : log.messages) {
+      if (message.polled ? !new_logs.contains(&log) : !message.acknowledged) continue;
+      result.add("unseen",
+                 Sentence("no poll{} returned {}, which {} had sent.",
+                          message.polled ? " but the last" : "", message.name(),
+                          message.sender ? message.sender->client() : "nobody"),
+                 message.values());
+      counts[log.key] = counts.value(log.key, 0) + 1;
+    }
+  return counts;
+}
+
+/// G1a, aborted read: a poll returned a message whose send had failed.
+void find_aborted_reads(const KafkaOp& op, CheckResult& result) {
+  if (!op.ok()) return;
+  for (const auto& [message, offset] : op.polls)
+    if (message->send_failed)
+      result.add("G1a",
+                 Sentence("{} polled {}, whose send by {} had failed.", op.client(),
+                          message->name(), message->sender->client()),
+                 message->values());
+}
+
+/// precommitted-read: a transaction polled a message that it sent itself.
+void find_precommitted_reads(const KafkaOp& op, CheckResult& result) {
+  for (const auto& [message, offset] : op.polls) {
+    if (message->sender != &op) continue;
+    result.add(
+        "precommitted-read",
+        Sentence("{} polled its own {} before it was committed.", op.client(), message->name()),
+        message->values());
+    return;  // one for each operation
+  }
+}
+
+/// The message of each log that a process polled (or sent) last, and the operation that did.
+using LastMessages = std::map<const KafkaLog*, std::pair<const KafkaOp*, const KafkaMessage*>>;
+
+/// Reports the next message if it does not follow the last one. `what` is "poll" or "send".
+void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& message,
+                LastMessages& last_messages, CheckResult& result) {
+  const KafkaLog& log = *message.log;
+  const auto [last_op, last] = std::exchange(last_messages[&log], {&op, &message});
+  if (!last || last->offsets.empty() || message.offsets.empty()) return;
+  const auto from = log.slots.find(last->last_offset());
+  const auto to = log.slots.find(message.last_offset());
+  const std::ptrdiff_t delta = to->second.position - from->second.position;
+  std::string kind = delta > 1 ? what + "-skip" : "nonmonotonic-" + what;
+  if (last_op == &op) kind = "int-" + kind;
+  if (delta == 1 || kind == "send-skip") return;
+
+  Sentence sentence("{} {} {} (offset {}) right after {} (offset {})", op.client(),
+                    what == "poll" ? "polled" : "sent", message.name(), to->first,
+                    quote(last->value), from->first);
+  Json values = message.values();
+  if (delta > 1) {
+    values["skipped"] = std::next(from)->second.messages.front()->value;
+    Json skipped = Json::array();
+    for (auto slot = std::next(from); slot != to; ++slot)
+      skipped.push_back(slot->second.messages.front()->value);
+    sentence += Sentence(" and skipped {}.", quote(skipped));
+  } else {
+    sentence += ", but offsets must increase.";
+  }
+  if (last_op != &op) sentence += mention(*last_op->completion, "");
+  result.add(kind, sentence, values);
+}
+
+/// poll-skip, nonmonotonic-poll, nonmonotonic-send: the messages that a process polls from a log
+/// must follow each other, and those that it sends must have rising offsets. Within one operation
+/// the errors are int-poll-skip, int-nonmonotonic-poll, int-send-skip and int-nonmonotonic-send.
+void find_order_errors(const KafkaHistory& history, CheckResult& result) {
+  struct Process {
+    LastMessages polled;
+    LastMessages sent;
+  };
+  std::map<std::int64_t, Process> processes;
+  for (const KafkaOp& op : history.ops) {
+    Process& process = processes[op.completion->process];
+    const Process before = op.failed() ? process : Process();
+    if (op.is_assign()) {
+      const auto is_dropped = [&op](const auto& last) {
+        return !contains(op.assigned, last.first);
+      };
+      std::erase_if(process.polled, is_dropped);
+      std::erase_if(process.sent, is_dropped);
+    }
+    for (const KafkaLog* log : op.empty_polls) process.polled.erase(log);
+    for (const KafkaRecord& polled : op.polls)
+      check_next("poll", op, *polled.message, process.polled, result);
+    for (const KafkaRecord& sent : op.sends)
+      check_next("send", op, *sent.message, process.sent, result);
+    if (op.failed()) process = before;
+  }
+}
+
+Sentence unsent_message(const KafkaOp& op, const KafkaRecord& polled) {
+  const auto& [message, offset] = polled;
+  const Json record = Json::array({offset ? Json(*offset) : Json(), message->value});
+  return Sentence(
+      "{} polled {} from {}, but nobody is known to have sent message {}{}. Polls return lists of "
+      "[offset, message].",
+      op.client(), quote(record), message->log->name(), quote(message->value),
+      type_mismatch(message->value));
+}
+
+/// Reports why the real checker throws an exception, if it does.
+void find_exception(const KafkaHistory& history, CheckResult& result) {
+  if (!history.has_clients)
+    return result.set_unknown("null-pointer", "the history has no operation of a client.");
+  for (const KafkaLog& log : history.logs)
+    if (const std::int64_t last = log.slots.empty() ? 0 : log.slots.rbegin()->first;
+        last > 100'000'000)
+      return result.set_unknown(
+          "far-offsets",
+          Sentence("{} has offset {}, and Maelstrom's checker gives up, because it makes a "
+                   "table of that length. Count offsets from 0, without large gaps.",
+                   log.name(), last),
+          {{"key", log.key}});
+  const auto was_polled = [](const KafkaMessage& message) {
+    return message.polled && !message.offsets.empty();
+  };
+  const auto has_acknowledged = [](const KafkaLog& log) {
+    return std::ranges::any_of(log.messages,
+                               [](const KafkaMessage& each) { return each.acknowledged; });
+  };
+  const KafkaLog* never_polled = nullptr;
+  for (const KafkaOp& op : history.ops)
+    for (const KafkaLog* log : op.empty_polls)
+      if (op.ok() && std::ranges::none_of(log->messages, was_polled) &&
+          (!never_polled || (has_acknowledged(*log) && !has_acknowledged(*never_polled))))
+        never_polled = log;
+  if (never_polled)
+    return result.set_unknown(
+        "index-out-of-bounds",
+        Sentence(
+            "polls returned only empty lists for {}{}", never_polled->name(),
+            has_acknowledged(*never_polled)
+                ? ", although messages to it had been acknowledged. Maelstrom's checker gives up."
+                : ". Leave keys without messages out of the reply."),
+        {{"key", never_polled->key}});
+  for (const KafkaOp& op : history.ops)
+    for (const auto& [message, offset] : op.polls)
+      if (!message->sender)
+        return result.set_unknown("no-writer-of-value", unsent_message(op, {message, offset}),
+                                  message->values());
+}
+
+// Errors that only --strict reports. --------------------------------------------------------------
+
+/// null-list: a poll returned null instead of a list. never-sent: it returned a message that no
+/// client sent. negative-offset: it returned a message with an offset below 0.
+void find_odd_polls(const KafkaOp& op, CheckResult& result) {
+  for (const KafkaLog* log : op.null_polls)
+    result.add_strict_only(
+        "null-list", Sentence("{} polled null instead of a list for {}.", op.client(), log->name()),
+        {{"key", log->key}});
+  for (const auto& [message, offset] : op.polls) {
+    if (!message->sender)
+      result.add_strict_only("never-sent", unsent_message(op, {message, offset}),
+                             message->values());
+    if (offset.value_or(0) < 0)
+      result.add_strict_only(
+          "negative-offset",
+          Sentence("{} polled {} at offset {}.", op.client(), message->name(), *offset),
+          message->values());
+  }
+}
+
+/// late-insert: before a send began, a client had polled a message with a higher offset than the
+/// send got. A consumer that continues from there never sees the new message.
+void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
+  struct Polled {
+    const KafkaOp* op = nullptr;
+    std::int64_t offset = -1;
+  };
+  std::map<const KafkaLog*, Polled> highest;  // of the polls that have ended
+  for (const auto& [op, is_end] : history.events) {
+    if (!op->ok()) continue;
+    if (is_end) {
+      for (const auto& [message, offset] : op->polls) {
+        Polled& polled = highest[message->log];
+        if (offset.value_or(-1) > polled.offset) polled = {op, *offset};
+      }
+      continue;
+    }
+    for (const auto& [message, offset] : op->sends) {
+      const Polled& polled = highest[message->log];
+      if (!polled.op || offset.value_or(polled.offset) >= polled.offset) continue;
+      result.add_strict_only(
+          "late-insert",
+          Sentence(
+              "{} sent {}, which got offset {}, although {} had already polled up to offset {}.",
+              op->client(), message->name(), *offset, polled.op->client(), polled.offset),
+          message->values());
+    }
+  }
+}
+
+/// never-committed: a node returned a higher committed offset than clients had committed.
+/// forgotten-commit: it returned none, although the process had committed one. A lower one is fine,
+/// as other clients may have committed it since.
+void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
+  Offsets highest;        // of all polls that have begun
+  bool all_known = true;  // false after a poll whose outcome is unknown
+  std::map<std::int64_t, std::set<const KafkaLog*>> committed;  // by process
+  for (const auto& [op, is_end] : history.events) {
+    if (!is_end) {
+      for (const auto& [message, offset] : op->polls)
+        update_max(highest, message->log->key, offset.value_or(0));
+      all_known &= op->ok() || op->completion->f != "poll";
+      continue;
+    }
+    if (!op->ok()) continue;
+    std::set<const KafkaLog*>& own = committed[op->completion->process];
+    for (const KafkaRecord& polled : op->polls) own.insert(polled.message->log);
+    const Json& returned = op->completion->committed;
+    if (!returned.is_object()) continue;
+    for (const auto& [key, offset] : returned.items())
+      if (all_known && (!highest.contains(key) || offset > highest[key]))
+        result.add_strict_only(
+            "never-committed",
+            Sentence(
+                "{} got {} as the committed offset of key {}, although nobody had committed it.",
+                op->client(), quote(offset), abbreviate(key)),
+            {{"key", key}});
+    for (const KafkaLog* log : op->assigned)
+      if (own.contains(log) && !returned.contains(log->key))
+        result.add_strict_only(
+            "forgotten-commit",
+            Sentence("{} got no committed offset of {}, although it had committed one.",
+                     op->client(), log->name()),
+            {{"key", log->key}});
+  }
+}
+
+// Cycles of operations. ---------------------------------------------------------------------------
+
+/// Each operation is a transaction with its position in history.ops as its number. It precedes
+/// those that polled a message of it, and those that began after it had ended.
+TxnGraph build_graph(const KafkaHistory& history) {
+  TxnGraph graph;
+  std::unordered_map<const KafkaOp*, int> nodes;
+  for (const KafkaOp& op : history.ops) nodes[&op] = graph.digraph.add_node();
+  graph.txn_count = graph.digraph.node_count();
+  for (const KafkaOp& op : history.ops)
+    for (const auto& [message, offset] : op.polls) {
+      if (!message->sender || message->sender == &op) continue;
+      graph.digraph.add_edge(nodes[message->sender], nodes[&op], EdgeType::wr);
+      graph.has_data_edges = true;
+    }
+  for (const auto& [op, is_end] : history.events) {
+    if (op->is_access() && !is_end) graph.begin_txn(nodes[op]);
+    if (op->is_access() && is_end && op->ok()) graph.end_txn(nodes[op]);
+  }
+  return graph;
+}
+
+void add_cycle(const KafkaHistory& history, const std::vector<Step>& cycle, CheckResult& result) {
+  Sentence sentence;
+  Json steps = Json::array();
+  for (const Step& step : cycle) {
+    const KafkaOp& op = history.ops[at(step.from)];
+    const KafkaOp& next = history.ops[at(step.to)];
+    if (step.type == EdgeType::wr) {
+      const auto polled = std::ranges::find_if(
+          next.polls, [&](const auto& each) { return each.message->sender == &op; });
+      sentence += Sentence("{} sent {}, which {} polled; ", op.client(), polled->message->name(),
+                           next.client());
+      steps.push_back(polled->message->values());
+    } else {
+      sentence += Sentence("{} had ended before {} began; ", op.client(), next.client());
+      steps.push_back({{"type", "realtime"}});
+    }
+  }
+  result.add(cycle_name(cycle), sentence + "no order of the operations allows this.",
+             {{"steps", steps}});
+}
+
+/// Finds operations that precede themselves.
+void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
+  const TxnGraph graph = build_graph(history);
+  if (!graph.has_data_edges && !graph.has_realtime_edges)
+    result.add("empty-transaction-graph",
+               "no operation began after another one or polled its message, so there is nothing to "
+               "judge.");
+  const std::vector<int> groups =
+      strong_components(graph.digraph, {Phenomenon::g1c, Order::realtime});
+  std::set<int> reported;  // groups of operations that precede each other
+  for (const Cycle& cycle :
+       find_cycles(graph, {{Phenomenon::g1c, Order::none}, {Phenomenon::g1c, Order::realtime}})) {
+    const int group = groups[at(cycle.steps[0].from)];
+    if (!reported.insert(group).second) continue;
+    add_cycle(history, cycle.steps, result);
+    const auto size = std::count(groups.begin(), groups.begin() + graph.txn_count, group);
+    result.add(cycle.level.order == Order::none ? "PL-2-cycle-exists" : "strong-PL-2-cycle-exists",
+               Sentence("{} operations precede each other.", size), {{"scc-size", size}});
+  }
+}
+
+/// Judges a history as jepsen.tests.kafka does. Figures: "error-types", "bad-error-types", "counts"
+/// (by type), "unseen" and "worst-realtime-lag". The verdict is unknown where the real checker
+/// throws an exception: "null-pointer", "index-out-of-bounds", "no-writer-of-value".
+CheckResult check_kafka(const History& history, const CheckOptions&) {
+  const KafkaHistory kafka = read_kafka_history(history);
+  CheckResult result;
+  for (const KafkaLog& log : kafka.logs) {
+    find_duplicates(log, result);
+    find_inconsistent_offsets(log, result);
+    find_lost_writes(log, result);
+  }
+  for (const KafkaOp& op : kafka.ops) {
+    find_aborted_reads(op, result);
+    find_precommitted_reads(op, result);
+    find_odd_polls(op, result);
+  }
+  const Json unseen = find_unseen_messages(kafka, result);
+  find_order_errors(kafka, result);
+  find_operation_cycles(kafka, result);
+  find_late_inserts(kafka, result);
+  find_wrong_commits(kafka, result);
+  find_exception(kafka, result);
+  if (result.verdict == Verdict::unknown) return result;
+
+  // int-send-skip is no reason to fail: other sends may come between those of a transaction.
+  const std::vector<std::string> errors = result.kinds();
+  std::vector<std::string> bad = errors;
+  std::erase(bad, "int-send-skip");
+  result.verdict = bad.empty() ? Verdict::valid : Verdict::invalid;
+  result.figures = {{"error-types", errors}, {"bad-error-types", bad}, {"counts", Json::object()}};
+  add_worst_lag(kafka, result);
+  for (const std::string& kind : errors)
+    if (kind == "unseen")
+      result.figures["unseen"] = unseen;
+    else
+      result.figures["counts"][kind] = result.count(kind);
+  return result;
+}
+
+bool is_log_operation(const Op& op) {
+  if (op.f != "txn") return op.f == "send" || op.f == "poll" || op.f == "assign" || op.f == "crash";
+  static const Json::json_pointer first_step("/0/0");
+  const Json& txn = op.value;
+  return txn.contains(first_step) && (txn[first_step] == "send" || txn[first_step] == "poll");
+}
+
+}  // namespace
+
+Checker kafka_checker() {
+  return {.name = "kafka",
+          .check = check_kafka,
+          .recognizes = is_log_operation,
+          .check_propagation = check_poll_propagation,
+          .check_final_reads = check_final_elements};
+}
+
+}  // namespace eddy

@@ -1,0 +1,229 @@
+#include "tests/eddy/check/kafka/kafka_history.hpp"
+
+#include <fmt/format.h>
+
+#include <stdexcept>
+
+#include "tests/eddy/check/stale_reads.hpp"
+#include "tests/eddy/check/values.hpp"
+
+namespace eddy {
+namespace {
+
+class KafkaReader {
+ public:
+  KafkaHistory read(const History& history) {
+    const std::vector<std::size_t> pairs = pair_ops(history);
+    std::vector<const KafkaOp*> ops(history.size());  // by the positions of their events
+    for (std::size_t i = 0; i < history.size(); ++i) {
+      if (history[i].process == nemesis_process) continue;
+      result_.has_clients = true;
+      if (history[i].type == OpType::invoke) continue;
+      const bool has_begun = pairs[i] != unpaired;
+      read_op(has_begun ? &history[pairs[i]] : nullptr, history[i]);
+      ops[i] = &result_.ops.back();
+      if (has_begun) ops[pairs[i]] = ops[i];
+    }
+    for (std::size_t i = 0; i < history.size(); ++i)
+      if (ops[i]) result_.events.push_back({ops[i], history[i].type != OpType::invoke});
+    return std::move(result_);
+  }
+
+ private:
+  void read_op(const Op* invocation, const Op& completion) {
+    KafkaOp& op = result_.ops.emplace_back(KafkaOp{invocation, &completion});
+    const Json& value = completion.value;
+    try {
+      if (op.is_assign())
+        for (const Json& key : value) op.assigned.push_back(&log(key_name(key)));
+      if (op.is_access())
+        for (const Json& step : value) read_step(step, op);
+    } catch (const std::exception& error) {
+      throw OpError(completion, fmt::format("{} (see HISTORY.md): {}", error.what(), quote(value)));
+    }
+  }
+
+  /// ["send", key, message], ["send", key, [offset, message]], ["poll"] or
+  /// ["poll", {key: [[offset, message], ...], ...}]
+  void read_step(const Json& step, KafkaOp& op) {
+    if (step.at(0) == "send") {
+      KafkaLog& log = this->log(key_name(step.at(1)));
+      const Json& sent = step.at(2);
+      op.sends.push_back(sent.is_array() ? record(log, sent)
+                                         : KafkaRecord{&message(log, sent), {}});
+      return;
+    }
+    if (step.at(0) != "poll") throw std::invalid_argument("a step must be a send or a poll");
+    if (step.size() < 2) return;
+    for (const auto& [key, messages] : step[1].items()) {
+      KafkaLog& log = this->log(key);
+      if (messages.is_null()) op.null_polls.push_back(&log);
+      if (messages.empty()) op.empty_polls.push_back(&log);
+      for (const Json& pair : messages) op.polls.push_back(record(log, pair));
+    }
+  }
+
+  /// [offset, message]; the offset may be null.
+  KafkaRecord record(KafkaLog& log, const Json& pair) {
+    KafkaRecord record = {&message(log, pair.at(1)), {}};
+    if (pair[0].is_null()) return record;
+    if (!is_int64(pair[0])) throw std::invalid_argument("an offset must be a 64-bit integer");
+    record.offset = pair[0].get<std::int64_t>();
+    return record;
+  }
+
+  KafkaLog& log(const std::string& key) {
+    KafkaLog*& log = logs_[key];
+    if (!log) log = &result_.logs.emplace_back(KafkaLog{key});
+    return *log;
+  }
+
+  KafkaMessage& message(KafkaLog& log, const Json& value) {
+    const std::size_t number = numbers_[&log].number(value);
+    if (number == log.messages.size()) log.messages.push_back({&log, value});
+    return log.messages[number];
+  }
+
+  KafkaHistory result_;
+  std::map<std::string, KafkaLog*> logs_;
+  std::map<const KafkaLog*, Interner> numbers_;  ///< of its messages
+};
+
+/// Records who sent each message, and whether it was polled.
+void note_messages(const KafkaHistory& history) {
+  for (const KafkaOp& op : history.ops) {
+    for (const auto& [message, offset] : op.sends) {
+      message->sender = &op;
+      message->acknowledged |= op.ok();
+      message->send_failed |= op.failed();
+    }
+    for (const auto& [message, offset] : op.polls) message->polled |= op.ok();
+  }
+}
+
+/// Puts the messages into their logs: those that were polled, and those of sends that took effect.
+/// For a send without a reply, a poll has to show that.
+void build_logs(KafkaHistory& history) {
+  const auto place = [](const std::vector<KafkaRecord>& records, const KafkaOp& op) {
+    for (const auto& [message, offset] : records)
+      if (offset.value_or(-1) >= 0) message->offsets.emplace(*offset, &op);
+  };
+  const auto was_polled = [](const KafkaRecord& sent) { return sent.message->polled; };
+  for (const KafkaOp& op : history.ops) {
+    place(op.polls, op);
+    if (op.ok() || (!op.failed() && std::ranges::any_of(op.sends, was_polled))) place(op.sends, op);
+  }
+  for (KafkaLog& log : history.logs) {
+    for (const KafkaMessage& message : log.messages)
+      for (const auto& [offset, op] : message.offsets)
+        log.slots[offset].messages.push_back(&message);
+    std::ptrdiff_t position = 0;
+    for (auto& [offset, slot] : log.slots) slot.position = position++;
+  }
+}
+
+// How far polls lag behind. -----------------------------------------------------------------------
+
+/// When the poll began, a message of the key had been known since `known_since_ns`, but the poll
+/// did not reach its offset.
+struct Lag {
+  const KafkaOp* poll = nullptr;
+  std::string key;
+  std::int64_t known_since_ns = 0;
+};
+
+/// The highest offset of each key that the operation sent to or polled; -1 if it found nothing.
+Offsets reached_offsets(const KafkaOp& op) {
+  Offsets reached;
+  for (const auto* records : {&op.sends, &op.polls})
+    for (const auto& [message, offset] : *records)
+      update_max(reached, message->log->key, offset.value_or(-1));
+  for (const KafkaLog* log : op.empty_polls) update_max(reached, log->key, -1);
+  return reached;
+}
+
+/// One for each ok poll and each key in which its process lagged behind.
+std::vector<Lag> find_lags(const KafkaHistory& history) {
+  std::vector<Lag> lags;
+  // When each offset became known, by key. Offsets below one that was known already are left out.
+  std::map<std::string, std::map<std::int64_t, std::int64_t>> known_since_ns;
+  std::map<std::int64_t, Offsets> read_offsets;  // by process
+  for (const KafkaOp& op : history.ops) {
+    if (op.failed()) continue;
+    const Offsets reached = reached_offsets(op);
+    for (const auto& [key, offset] : reached) {
+      auto& since_ns = known_since_ns[key];
+      if (since_ns.empty() || since_ns.rbegin()->first < offset)
+        since_ns[offset] = op.completion->time_ns;
+    }
+    if (!op.ok() || op.completion->f == "send") continue;
+    Offsets& read = read_offsets[op.completion->process];
+    if (op.is_assign()) {
+      Offsets assigned;
+      for (const KafkaLog* log : op.assigned)
+        assigned[log->key] = read.try_emplace(log->key, -1).first->second;
+      read = assigned;
+      continue;
+    }
+    for (const auto& [key, offset] : reached) update_max(read, key, offset);
+    for (const auto& [key, offset] : read) {
+      const auto& since_ns = known_since_ns[key];
+      const auto beyond = since_ns.upper_bound(offset);
+      if (beyond != since_ns.end() && beyond->second <= op.invocation->time_ns)
+        lags.push_back({&op, key, beyond->second});
+    }
+  }
+  return lags;
+}
+
+}  // namespace
+
+std::string KafkaMessage::name() const {
+  return fmt::format("message {} of {}", quote(value), log->name());
+}
+
+Json KafkaMessage::values() const {
+  return {{"key", log->key}, {"value", value}};
+}
+
+KafkaHistory read_kafka_history(const History& history) {
+  KafkaHistory result = KafkaReader().read(history);
+  note_messages(result);
+  build_logs(result);
+  return result;
+}
+
+void add_worst_lag(const KafkaHistory& history, CheckResult& result) {
+  double worst_s = 0;
+  Json worst = {{"time", 0.0}, {"lag", 0.0}};
+  for (const Lag& lag : find_lags(history)) {
+    const std::int64_t began_ns = lag.poll->invocation->time_ns;
+    const double seconds = static_cast<double>(began_ns - lag.known_since_ns) / 1e9;
+    if (seconds < worst_s) continue;
+    worst_s = seconds;
+    worst = {{"time", static_cast<double>(began_ns) / 1e9},
+             {"lag", seconds},
+             {"process", lag.poll->completion->process},
+             {"key", lag.key}};
+  }
+  result.figures["worst-realtime-lag"] = worst;
+  result.summary = fmt::format("lag         at most {:.2f} s\n", worst_s);
+}
+
+CheckResult check_poll_propagation(const History& history, const NetworkInfo& network) {
+  const KafkaHistory kafka = read_kafka_history(history);
+  StaleReads stale(history, network, {.limit = 3s});
+  for (const Lag& lag : find_lags(kafka)) {
+    bool found_some = false;
+    for (const auto& [message, offset] : lag.poll->polls)
+      found_some |= message->log->key == lag.key;
+    if (found_some || !stale.is_stale(*lag.poll->invocation, lag.known_since_ns)) continue;
+    stale.add(*lag.poll->invocation,
+              Sentence("polled nothing from key {}, which had had a new message since",
+                       abbreviate(lag.key)),
+              lag.known_since_ns, {{"key", lag.key}});
+  }
+  return stale.result();
+}
+
+}  // namespace eddy

@@ -1,0 +1,241 @@
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "tests/eddy/check/checker.hpp"
+#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/lin_kv/linearizability.hpp"
+#include "tests/eddy/check/values.hpp"
+
+namespace eddy {
+namespace {
+
+const Json& key_of(const Op& op) {
+  if (!op.value.is_array() || op.value.empty()) throw OpError(op, "the value is not [key, value]");
+  return op.value[0];
+}
+
+Json value_of(const Op& op) {
+  return op.value.size() > 1 ? op.value[1] : Json();
+}
+
+/// Judges the operations on one key.
+class KeyChecker {
+ public:
+  /// Maelstrom ignores replies that say that the key has no value. If `strict`, they are reads.
+  KeyChecker(const Json& key, bool strict) : key_(key), strict_(strict) {}
+
+  const Json& key() const { return key_; }
+
+  /// Adds an op. `other` is its completion or its invocation, if there is one.
+  void add(const Op& op, const Op* other) {
+    if (other && !same_value(key_of(*other), key_)) other = nullptr;
+    ops_.emplace_back(&op, other);
+  }
+
+  /// Returns null if the key is linearizable, and otherwise its entry in the result.
+  Json check(CheckResult& result) {
+    try {
+      for (const auto& [op, other] : ops_) add_operation(*op, other);
+      const Linearizability found = linearizability(operations_, values_.number(nullptr));
+      if (found.verdict == Verdict::valid) return nullptr;
+      if (found.verdict == Verdict::invalid) return explain(found, result);
+      throw CheckerError("too-many-orders",
+                         "too many operations were open at the same time to try all their orders");
+    } catch (const CheckerError& error) {
+      result.add(error.code, Sentence("key {} cannot be judged: {}.", quote(key_), error.sentence),
+                 {{"key", key_}});
+      return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
+    }
+  }
+
+  /// Checks a linearizable key again, this time with the replies that Maelstrom ignores.
+  void check_strictly(CheckResult& result) const {
+    if (!has_ignored_reply_) return;
+    KeyChecker strict(key_, /*strict=*/true);
+    strict.ops_ = ops_;
+    for (const auto& [op, other] : ops_) strict.add_operation(*op, other);
+    const Linearizability found =
+        linearizability(strict.operations_, strict.values_.number(nullptr));
+    if (found.verdict == Verdict::invalid)
+      result.add_strict_only("missing-key", strict.describe(found), {{"key", key_}});
+    if (found.verdict == Verdict::unknown)
+      result.add_strict_only("missing-key-unknown",
+                             Sentence("the replies that key {} has no value cannot be judged: too "
+                                      "many operations were open at the same time.",
+                                      quote(key_)),
+                             {{"key", key_}});
+  }
+
+ private:
+  /// Whether the operation ended with a reply that the key has no value.
+  static bool found_no_value(const Op& end) {
+    if (end.type == OpType::ok) return end.f == "read" && value_of(end).is_null();
+    return end.type == OpType::fail && end.f != "write" && end.has_error("key-does-not-exist");
+  }
+
+  /// Where this throws, Maelstrom's checker throws an exception, too.
+  void add_operation(const Op& op, const Op* other) {
+    if (op.type != OpType::invoke) {
+      if (op.type != OpType::info && !other)
+        throw CheckerError("no-invocation", client_of(op) + " ended an operation that never began");
+      return;
+    }
+    if (lost_processes_.contains(op.process))
+      throw CheckerError("process-reused", client_of(op) +
+                                               " continued after an operation on this "
+                                               "key whose outcome is unknown");
+    if (other && found_no_value(*other)) {
+      has_ignored_reply_ = true;
+      if (strict_) {
+        operations_.push_back({RegisterOp::Kind::read, values_.number(nullptr), 0,
+                               static_cast<std::size_t>(op.index),
+                               static_cast<std::size_t>(other->index)});
+        completions_.push_back(other);
+      }
+    }
+    if (other && other->type == OpType::fail) {
+      if (same_value(op.value, other->value)) return;
+      throw CheckerError("fail-value-differs",
+                         Sentence("{} began with {} and failed with {}", client_of(op),
+                                  quote(op.value), quote(other->value)));
+    }
+    const bool has_end = other && other->type == OpType::ok;
+    if (other && !has_end) lost_processes_.insert(op.process);
+    RegisterOp added = operation(has_end ? *other : op);
+    if (added.kind == RegisterOp::Kind::read && (!has_end || value_of(*other).is_null())) return;
+    added.call = static_cast<std::size_t>(op.index);
+    if (has_end) added.end = static_cast<std::size_t>(other->index);
+    operations_.push_back(added);
+    completions_.push_back(other);
+  }
+
+  RegisterOp operation(const Op& op) {
+    const Json value = value_of(op);
+    if (op.f == "read") return {RegisterOp::Kind::read, values_.number(value)};
+    if (op.f == "write") return {RegisterOp::Kind::write, values_.number(value)};
+    if (op.f != "cas")
+      throw CheckerError("unknown-f",
+                         client_of(op) + " did something other than read, write or cas");
+    if (!value.is_array() && !value.is_null())
+      throw CheckerError("not-a-list", Sentence("{} did a cas of {}, which is not [from, to]",
+                                                client_of(op), quote(value)));
+    const Json from = value.size() > 0 ? value[0] : Json();
+    const Json to = value.size() > 1 ? value[1] : Json();
+    return {RegisterOp::Kind::cas, values_.number(to), values_.number(from)};
+  }
+
+  /// The last operation that succeeded before this one; null if there is none.
+  const Op* previous_ok(const Op& op) const {
+    const Op* previous = nullptr;
+    for (const auto& [other, begun] : ops_)
+      if (other->type == OpType::ok && other->index < op.index) previous = other;
+    return previous;
+  }
+
+  /// Describes the operation that fits into no order. It is a read or a cas.
+  Sentence describe(const Linearizability& found) const {
+    const RegisterOp& stuck = operations_[*found.stuck];
+    const Op& op = *completions_[*found.stuck];
+    std::vector<std::string> held;
+    for (const auto& [value, order] : found.orders) held.push_back(quote(values_.value(value)));
+    std::string seen = fmt::format("replaced {} in", quote(values_.value(stuck.from)));
+    if (stuck.kind == RegisterOp::Kind::read)
+      seen = fmt::format("read {} from", quote(values_.value(stuck.value)));
+    if (op.type == OpType::fail) seen = "was told that there is no";
+    Sentence sentence(
+        "{} {} key {}, but no order of the operations allows that: the key held {} by then.",
+        client_of(op), seen, quote(key_), joined(held, " or "));
+    if (const Op* const previous = previous_ok(op)) sentence += mention(*previous, "");
+    return sentence;
+  }
+
+  /// Reports that operation, and returns the key's entry in the result.
+  Json explain(const Linearizability& found, CheckResult& result) const {
+    const Op& op = *completions_[*found.stuck];
+    const Op* const previous = previous_ok(op);
+    Json held = Json::array();
+    Json orders = Json::array();
+    for (const auto& [value, order] : found.orders) {
+      held.push_back(values_.value(value));
+      Json& steps = orders.emplace_back(Json::array());
+      for (const auto& step : order)
+        steps.push_back({operations_[step.op].call, values_.value(step.held)});
+    }
+    result.add("not-linearizable", describe(found), {{"key", key_}, {"held", held}});
+    return {{"key", key_},    {"valid", false},
+            {"op", op.index}, {"previous-ok", previous ? Json(previous->index) : Json()},
+            {"held", held},   {"orders", orders}};
+  }
+
+  Json key_;
+  bool strict_;
+  bool has_ignored_reply_ = false;
+  std::vector<std::pair<const Op*, const Op*>> ops_;  ///< each with its other half
+  std::set<std::int64_t> lost_processes_;             ///< that had an unknown outcome
+  Interner values_;
+  std::vector<RegisterOp> operations_;
+  std::vector<const Op*> completions_;  ///< of the operations
+};
+
+/// Each key must be linearizable on its own, as in Jepsen's linearizable-register. An operation
+/// that failed is left out. One with an unknown outcome may take effect at any later time, or
+/// never. A read of null and the error key-does-not-exist are left out, too; where they cannot be
+/// true, the finding is strict-only.
+///
+/// Figures: "key-count", "failures" (the invalid keys) and "keys". That has an entry for each key
+/// that is not valid, with "key", "valid", and "error" or: "op" and "previous-ok" (indices of the
+/// first ok that fits into no order, and of the ok before it), "held" (the values that the key may
+/// hold then) and "orders" (for each of them an order that leads to it, as a list of [index of an
+/// invocation, value afterwards]).
+CheckResult check_lin_kv(const History& history, const CheckOptions&) {
+  const std::vector<std::size_t> pairs = pair_ops(history);
+  Interner numbers;
+  std::vector<KeyChecker> keys;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op& op = history[i];
+    if (op.process == nemesis_process) continue;
+    const std::size_t number = numbers.number(key_of(op));
+    if (number == keys.size()) keys.emplace_back(key_of(op), /*strict=*/false);
+    keys[number].add(op, pairs[i] == unpaired ? nullptr : &history[pairs[i]]);
+  }
+  // Maelstrom's checker sorts the keys, and fails if they have no order.
+  if (keys.size() == 1 && keys[0].key().is_object())
+    throw CheckerError("not-comparable", "an object as key has no order");
+  std::ranges::stable_sort(keys, [](const KeyChecker& a, const KeyChecker& b) {
+    return compare_values(a.key(), b.key()) < 0;
+  });
+
+  CheckResult result;
+  Json entries = Json::array();
+  Json failures = Json::array();
+  for (KeyChecker& key : keys) {
+    Json entry = key.check(result);
+    if (entry.is_null()) {
+      key.check_strictly(result);
+      continue;
+    }
+    if (result.count("not-linearizable") > failures.size()) failures.push_back(key.key());
+    entries.push_back(std::move(entry));
+  }
+  result.figures = {{"failures", failures}, {"keys", entries}, {"key-count", keys.size()}};
+  if (failures.empty() && !entries.empty()) result.verdict = Verdict::unknown;
+  return result;
+}
+
+/// Only lin-kv's reads have a value when they begin.
+bool is_register_operation(const Op& op) {
+  return op.f == "write" || op.f == "cas" ||
+         (op.f == "read" && op.type == OpType::invoke && op.value.is_array());
+}
+
+}  // namespace
+
+Checker lin_kv_checker() {
+  return {.name = "lin-kv",
+          .check = check_lin_kv,
+          .recognizes = is_register_operation,
+          .check_final_reads = check_final_keys};
+}
+
+}  // namespace eddy

@@ -1,0 +1,218 @@
+#include "tests/eddy/check/lin_kv/linearizability.hpp"
+
+#include <algorithm>
+#include <bitset>
+#include <unordered_map>
+#include <utility>
+
+namespace eddy {
+namespace {
+
+/// A set of operations that are open at the same time. Each has a slot for as long as it is open.
+using OpSet = std::bitset<256>;
+
+/// A state that explains the history so far.
+struct Configuration {
+  std::size_t held = 0;  ///< by the register
+  OpSet linearized;      ///< open changes that have taken effect and will end
+  /// Open reads that have not found their value yet, and changes without an end that have taken
+  /// effect. The fewer of these there are, the more can follow.
+  OpSet pending;
+  std::vector<Linearizability::Step> order;  ///< the last steps that led here, if they are kept
+};
+
+/// Configurations without those that another one makes superfluous.
+class ConfigurationSet {
+ public:
+  /// Returns false if everything that can follow this configuration can also follow one that is
+  /// already in the set.
+  bool add(const Configuration& added) {
+    std::vector<Configuration>& alike = by_state_[{added.held, added.linearized}];
+    for (const Configuration& other : alike)
+      if ((other.pending & ~added.pending).none()) return false;
+    std::erase_if(
+        alike, [&](const Configuration& other) { return (added.pending & ~other.pending).none(); });
+    alike.push_back(added);
+    ++added_;
+    return true;
+  }
+
+  std::size_t added() const { return added_; }
+
+  std::vector<Configuration> all() const {
+    std::vector<Configuration> configurations;
+    for (const auto& [state, alike] : by_state_)
+      configurations.insert(configurations.end(), alike.begin(), alike.end());
+    return configurations;
+  }
+
+ private:
+  using Key = std::pair<std::size_t, OpSet>;  ///< held and linearized
+
+  struct Hash {
+    std::size_t operator()(const Key& state) const {
+      return std::hash<OpSet>()(state.second) + state.first;
+    }
+  };
+
+  std::unordered_map<Key, std::vector<Configuration>, Hash> by_state_;
+  std::size_t added_ = 0;
+};
+
+class Search {
+ public:
+  Search(const std::vector<RegisterOp>& ops, std::size_t initial, std::size_t max_configurations,
+         bool keeps_orders)
+      : ops_(ops),
+        max_configurations_(max_configurations),
+        keeps_orders_(keeps_orders),
+        earlier_equivalents_(ops.size()),
+        slot_(ops.size()) {
+    configurations_.push_back({.held = initial, .linearized = {}, .pending = {}, .order = {}});
+  }
+
+  Linearizability run() {
+    std::vector<std::pair<std::size_t, std::uint32_t>> events;  // position and operation
+    for (std::uint32_t op = 0; op < ops_.size(); ++op) {
+      if (!ops_[op].end && ops_[op].changes_nothing()) continue;
+      events.emplace_back(ops_[op].call, op);
+      if (ops_[op].end) events.emplace_back(*ops_[op].end, op);
+    }
+    std::ranges::sort(events);
+    for (const auto& [position, op] : events) {
+      const bool begins = position == ops_[op].call;
+      if (begins && used_slots_.all()) return {.verdict = Verdict::unknown};
+      if (begins)
+        begin(op);
+      else if (const auto verdict = end(op); verdict != Verdict::valid)
+        return failure(verdict, op);
+    }
+    return {};
+  }
+
+ private:
+  void begin(std::uint32_t op) {
+    while (used_slots_[slot_[op]]) ++slot_[op];
+    used_slots_.set(slot_[op]);
+    if (ops_[op].changes_nothing()) {
+      open_reads_.push_back(op);
+      for (Configuration& configuration : configurations_) {
+        configuration.pending.set(slot_[op]);
+        settle_reads(configuration);
+      }
+      return;
+    }
+    if (!ops_[op].end) {
+      const auto equivalent =
+          std::find_if(open_changes_.rbegin(), open_changes_.rend(),
+                       [&](std::uint32_t other) { return are_equivalent(op, other); });
+      if (equivalent != open_changes_.rend()) earlier_equivalents_[op] = *equivalent;
+    }
+    open_changes_.push_back(op);
+  }
+
+  /// Finds all configurations in which the operation has taken effect, after as many other changes
+  /// as that needs.
+  Verdict end(std::uint32_t op) {
+    ConfigurationSet found;
+    // Those with few pending operations come first, because they make others superfluous.
+    std::multimap<std::size_t, Configuration> next;
+    const auto visit = [&](Configuration configuration) {
+      if (!found.add(configuration) || has_taken_effect(op, configuration)) return;
+      next.emplace(configuration.pending.count(), std::move(configuration));
+    };
+    for (const Configuration& configuration : configurations_) visit(configuration);
+    while (!next.empty()) {
+      if (found.added() > max_configurations_) return Verdict::unknown;
+      const Configuration now = std::move(next.extract(next.begin()).mapped());
+      for (const std::uint32_t change : open_changes_)
+        if (can_follow(change, now)) visit(after(change, now));
+    }
+    configurations_ = found.all();
+    const auto has_failed = [&](const Configuration& each) { return !has_taken_effect(op, each); };
+    if (std::ranges::all_of(configurations_, has_failed)) return Verdict::invalid;
+    std::erase_if(configurations_, has_failed);
+    for (Configuration& configuration : configurations_) configuration.linearized.reset(slot_[op]);
+    used_slots_.reset(slot_[op]);
+    std::erase(open_reads_, op);
+    std::erase(open_changes_, op);
+    return Verdict::valid;
+  }
+
+  bool has_taken_effect(std::uint32_t op, const Configuration& configuration) const {
+    return ops_[op].changes_nothing() ? !configuration.pending.test(slot_[op])
+                                      : configuration.linearized.test(slot_[op]);
+  }
+
+  bool can_follow(std::uint32_t change, const Configuration& now) const {
+    if (!ops_[change].fits(now.held)) return false;
+    if (ops_[change].end) return !now.linearized.test(slot_[change]);
+    const std::optional<std::uint32_t>& equivalent = earlier_equivalents_[change];
+    return !now.pending.test(slot_[change]) &&
+           (!equivalent || now.pending.test(slot_[*equivalent]));
+  }
+
+  Configuration after(std::uint32_t change, const Configuration& now) const {
+    Configuration then = now;
+    then.held = ops_[change].value;
+    (ops_[change].end ? then.linearized : then.pending).set(slot_[change]);
+    add_step(then, change);
+    settle_reads(then);
+    return then;
+  }
+
+  /// Lets open reads take effect if the register holds their value.
+  void settle_reads(Configuration& configuration) const {
+    for (const std::uint32_t read : open_reads_) {
+      if (!ops_[read].fits(configuration.held) || !configuration.pending.test(slot_[read]))
+        continue;
+      configuration.pending.reset(slot_[read]);
+      add_step(configuration, read);
+    }
+  }
+
+  void add_step(Configuration& configuration, std::uint32_t op) const {
+    constexpr std::size_t max_steps = 50;
+    if (!keeps_orders_) return;
+    std::vector<Linearizability::Step>& order = configuration.order;
+    if (order.size() == max_steps) order.erase(order.begin());
+    order.push_back({op, static_cast<std::uint32_t>(configuration.held)});
+  }
+
+  /// Changes without an end that do the same can be exchanged for each other, so they only have to
+  /// be tried in the order in which they began.
+  bool are_equivalent(std::uint32_t a, std::uint32_t b) const {
+    return !ops_[b].end && ops_[a].kind == ops_[b].kind && ops_[a].value == ops_[b].value &&
+           (ops_[a].kind != RegisterOp::Kind::cas || ops_[a].from == ops_[b].from);
+  }
+
+  Linearizability failure(Verdict verdict, std::uint32_t op) const {
+    if (verdict == Verdict::unknown) return {.verdict = verdict};
+    Linearizability found = {.verdict = verdict, .stuck = op};
+    for (const Configuration& configuration : configurations_)
+      found.orders.try_emplace(configuration.held, configuration.order);
+    return found;
+  }
+
+  const std::vector<RegisterOp>& ops_;
+  const std::size_t max_configurations_;
+  const bool keeps_orders_;
+  std::vector<std::optional<std::uint32_t>> earlier_equivalents_;  ///< by operation
+  std::vector<std::size_t> slot_;  ///< by operation; free again after its end
+  OpSet used_slots_;
+  std::vector<std::uint32_t> open_changes_;
+  std::vector<std::uint32_t> open_reads_;
+  std::vector<Configuration> configurations_;
+};
+
+}  // namespace
+
+Linearizability linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
+                                std::size_t max_configurations) {
+  // Orders only explain a failure, and keeping one for every configuration takes long.
+  const Linearizability found = Search(ops, initial, max_configurations, false).run();
+  if (found.verdict != Verdict::invalid) return found;
+  return Search(ops, initial, max_configurations, true).run();
+}
+
+}  // namespace eddy

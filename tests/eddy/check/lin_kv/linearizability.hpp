@@ -1,0 +1,60 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "tests/eddy/check/findings.hpp"
+
+namespace eddy {
+
+/// An operation on a register. Numbers stand for the values.
+struct RegisterOp {
+  enum class Kind { read, write, cas };
+
+  Kind kind = Kind::read;
+  std::size_t value = 0;  ///< what was read or written; for a cas, the new value
+  std::size_t from = 0;   ///< for a cas, the value that it requires
+  std::size_t call = 0;   ///< position in the history
+  /// Position of its completion. Without one, the operation may take effect at any later time or
+  /// never.
+  std::optional<std::size_t> end = {};
+
+  /// Whether it can take effect if the register holds this value.
+  bool fits(std::size_t held) const {
+    return kind == Kind::write || held == (kind == Kind::read ? value : from);
+  }
+
+  bool changes_nothing() const {
+    return kind == Kind::read || (kind == Kind::cas && from == value);
+  }
+};
+
+struct Linearizability {
+  struct Step {
+    std::uint32_t op = 0;    ///< position in the list of operations
+    std::uint32_t held = 0;  ///< what the register holds afterwards
+  };
+
+  Verdict verdict = Verdict::valid;
+  /// If the verdict is invalid: the first operation, by its end, that fits into no order.
+  std::optional<std::size_t> stuck = {};
+  /// Then also, for each value that the register may hold at that time, an order that leads to it:
+  /// its last 50 steps.
+  std::map<std::size_t, std::vector<Step>> orders = {};
+};
+
+/// Looks for an order of the operations, each between its call and its end, that explains all of
+/// them. `initial` is the first value of the register.
+///
+/// The search follows calls and ends through the history and keeps all configurations that explain
+/// it so far: the value of the register and the open operations that have taken effect
+/// (just-in-time linearization; G. Lowe, Testing for linearizability, 2017). The time is linear in
+/// the number of operations, but exponential in those that are open at the same time. If there are
+/// more than `max_configurations`, or more than 256 open operations, the verdict is unknown.
+Linearizability linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
+                                std::size_t max_configurations = 200'000);
+
+}  // namespace eddy

@@ -1,0 +1,128 @@
+#include <set>
+
+#include "glomers/random.hpp"
+#include "tests/catch.hpp"
+#include "tests/eddy/check/checker.hpp"
+#include "tests/eddy/check/tests/test_findings.hpp"
+#include "tests/eddy/check/tests/test_script.hpp"
+#include "tests/eddy/check/text.hpp"
+
+using namespace eddy;
+
+namespace {
+
+CheckResult with_final_read(Script script, const Json& value) {
+  return pn_counter_checker().check(script.read(9, value).final().history(), {});
+}
+
+/// Why Maelstrom's checker fails on that history; empty if it does not.
+std::string error_of(const Script& script, const Json& read) {
+  try {
+    with_final_read(script, read);
+  } catch (const CheckerError& error) {
+    return error.code;
+  }
+  return "";
+}
+
+/// Acknowledged adds, by processes 0, 1, ...
+Script adds_of(const std::vector<Json>& deltas) {
+  Script script;
+  for (std::size_t i = 0; i < deltas.size(); ++i)
+    script.invoke(static_cast<std::int64_t>(i), "add", deltas[i]).ok(static_cast<std::int64_t>(i));
+  return script;
+}
+
+}  // namespace
+
+TEST_CASE("a final read must return the sum of the acknowledged adds") {
+  const CheckResult good = with_final_read(adds_of({2, 3}), 5);
+  CHECK(good.verdict == Verdict::valid);
+  CHECK(good.figures["final-reads"] == Json::array({5}));
+  CHECK(good.figures["acceptable"] == Json::array({Json::array({5, 5})}));
+  const CheckResult bad = with_final_read(adds_of({2, 3}), 4);
+  CHECK(bad.verdict == Verdict::invalid);
+  CHECK(bad.figures["errors"][0]["value"] == 4);
+  CHECK(bad.count("final-read") == 1);
+}
+
+TEST_CASE("an add of unknown outcome may count or not, and a failed one does not") {
+  const Script script = adds_of({5}).invoke(0, "add", 3).info(0).invoke(0, "add", 10).fail(0);
+  CHECK(with_final_read(script, 5).verdict == Verdict::valid);
+  CHECK(with_final_read(script, 8).verdict == Verdict::valid);
+  CHECK(with_final_read(script, 6).verdict == Verdict::invalid);
+  CHECK(with_final_read(script, 15).verdict == Verdict::invalid);
+}
+
+TEST_CASE("the acceptable sums are those of all subsets of indefinite adds") {
+  glomers::Random random(1);
+  for (int i = 0; i < 300; ++i) {
+    const auto draw = [&] { return static_cast<std::int64_t>(random.below(81)) - 40; };
+    std::set<std::int64_t> expected = {draw()};
+    Script script = adds_of({*expected.begin()});
+    for (int process = 1; process <= 6; ++process) {
+      const std::int64_t delta = draw();
+      script.invoke(process, "add", delta).info(process);
+      const std::set<std::int64_t> without = expected;
+      for (const std::int64_t sum : without) expected.insert(sum + delta);
+    }
+    std::set<std::int64_t> found;
+    const CheckResult result = pn_counter_checker().check(script.history(), {});
+    for (const Json& range : result.figures["acceptable"])
+      for (auto sum = range[0].get<std::int64_t>(); sum <= range[1]; ++sum) found.insert(sum);
+    REQUIRE(found == expected);
+  }
+}
+
+TEST_CASE("with too many possible sums the verdict is unknown") {
+  Script script;
+  std::int64_t delta = 1;
+  for (int i = 0; i < 39; ++i, delta *= 3) script.invoke(i, "add", delta).info(i);
+  CHECK(error_of(script, 2) == "too-many-acceptable-sums");
+}
+
+TEST_CASE("a wrong sum is explained") {
+  const auto explain = [](const Script& script, int read) {
+    return first_finding(with_final_read(script, read));
+  };
+  Script unknown;
+  for (int i = 0; i < 4; ++i) unknown.invoke(i, "add", 10 << i).info(i);
+  CHECK(
+      contains(explain(unknown, 7), "but no combination of the adds with unknown outcomes gives"));
+  CHECK(contains(explain(unknown, 151), "but the adds sum to at least 0 and at most 150."));
+  CHECK(contains(explain(adds_of({0, 1, 2, 3}), 4),
+                 "but the adds sum to 6. The difference of 2 equals the add of process 2."));
+  CHECK(contains(explain(adds_of({4, 4}), 9), "but the adds sum to 8."));
+}
+
+TEST_CASE("values that Maelstrom's checker cannot add up make the verdict unknown") {
+  CHECK(error_of(adds_of({INT64_MAX, 1}), 0) == "sum-overflow");
+  CHECK(error_of({}, std::uint64_t{1} << 63) == "sum-overflow");
+  CHECK(with_final_read(adds_of({INT64_MAX - 1}), 0).verdict == Verdict::invalid);
+  // Its checker adds them up in their order, and ignores adds that never ended.
+  const std::int64_t half = INT64_MAX / 2;
+  CHECK(with_final_read(adds_of({half, half, -half, half}), 2 * half).verdict == Verdict::valid);
+  CHECK(with_final_read(Script().invoke(0, "add", "2"), 0).verdict == Verdict::valid);
+  CHECK(error_of(adds_of({2}), 2.0) == "non-integer-final-read");
+  CHECK(error_of(adds_of({"2"}), 0) == "non-integer-delta");
+}
+
+TEST_CASE("strange reads of a counter are strict-only") {
+  Script script = adds_of({2}).invoke(0, "add", 5).fail(0);
+  script.read(1, 2).read(1, 0).read(2, 7).read(2, "x").read(0, 0);
+  const CheckResult result = with_final_read(script, 2);
+  CHECK(result.verdict == Verdict::valid);
+  for (const char* kind : {"went-back", "impossible-read", "non-integer-read", "own-add-missing"})
+    CHECK(result.count(kind) == 1);
+
+  const Script indefinite = Script().invoke(0, "add", 2).info(0).read(1, 0).final();
+  CHECK(with_final_read(indefinite, 2).count("final-reads-differ") == 1);
+}
+
+TEST_CASE("after a kill a counter may go back") {
+  CHECK(pn_counter_checker()
+            .check(adds_of({2}).read(1, 2).read(1, 0).history(), {})
+            .count("went-back") == 1);
+  const Script killed = adds_of({2}).read(1, 2).fault("kill").read(1, 0);
+  CHECK(pn_counter_checker().check(killed.history(), {}).findings.empty());
+}

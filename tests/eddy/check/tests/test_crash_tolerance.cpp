@@ -1,0 +1,118 @@
+#include "tests/catch.hpp"
+#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/tests/test_findings.hpp"
+#include "tests/eddy/check/tests/test_script.hpp"
+#include "tests/eddy/check/text.hpp"
+
+using namespace eddy;
+
+namespace {
+
+/// A test of three nodes in which n0 crashes. Process p is a client of node p.
+class CrashTest {
+ public:
+  explicit CrashTest(std::string workload) : workload_(std::move(workload)) {}
+
+  CrashTest& ok(int node, const std::string& f, const char* value) {
+    script_.invoke(node, f, Json::parse(value)).ok(node);
+    return *this;
+  }
+
+  /// n0 crashes, and the survivors return these values in the final phase.
+  CrashTest& finally(const std::string& f, const char* of_n1, const char* of_n2) {
+    first_final_ = std::ssize(script_.fault("crash-stop", {"n0"}).history());
+    return ok(1, f, of_n1).ok(2, f, of_n2);
+  }
+
+  History history() const {
+    History history = script_.history();
+    for (Op& op : history)
+      if (op.process != nemesis_process) op.node = "n" + std::to_string(op.process);
+    return history;
+  }
+
+  std::string as_durable() const { return judge(history()); }
+  std::string as_survivors() const { return judge(history_of_survivors(history())); }
+
+  std::string judge(const History& history) const {
+    return first_finding(check_crash_tolerance(checker_of(workload_), history, first_final_));
+  }
+
+ private:
+  std::string workload_;
+  Script script_;
+  std::int64_t first_final_ = 0;
+};
+
+}  // namespace
+
+TEST_CASE("only a durable cluster must keep what a crashed node alone had acknowledged") {
+  for (const CrashTest& test :
+       {CrashTest("broadcast").ok(0, "broadcast", "7").finally("read", "[]", "[]"),
+        CrashTest("g-set").ok(0, "add", "7").finally("read", "[]", "[]"),
+        CrashTest("g-counter").ok(0, "read", "3").finally("read", "2", "2"),
+        CrashTest("kafka")
+            .ok(0, "send", R"([["send","k",[0,7]]])")
+            .finally("poll", R"([["poll",{}]])", R"([["poll",{}]])"),
+        CrashTest("txn-list-append")
+            .ok(0, "txn", R"([["append",1,7]])")
+            .finally("txn", R"([["r",1,null]])", R"([["r",1,[]]])"),
+        CrashTest("txn-rw-register")
+            .ok(0, "txn", R"([["w",1,7]])")
+            .finally("txn", R"([["r",1,null]])", R"([["r",1,null]])"),
+        CrashTest("txn-rw-register")
+            .ok(1, "txn", R"([["w",1,6]])")
+            .ok(0, "txn", R"([["r",1,6]])")
+            .ok(0, "txn", R"([["w",1,7]])")
+            .finally("txn", R"([["r",1,6]])", R"([["r",1,6]])")}) {
+    INFO(to_jsonl(test.history()));
+    CHECK(test.as_durable().starts_with("lost: "));
+    CHECK(test.as_survivors() == "");
+  }
+}
+
+TEST_CASE("what a survivor has acknowledged or read must reach every survivor") {
+  const char* const polled = R"([["poll",{"k":[[0,7]]}]])";
+  for (const CrashTest& test :
+       {CrashTest("broadcast").ok(2, "broadcast", "7").finally("read", "[]", "[7]"),
+        CrashTest("broadcast")
+            .ok(0, "broadcast", "7")
+            .ok(1, "read", "[7]")
+            .finally("read", "[]", "[]"),
+        CrashTest("g-counter").ok(1, "read", "3").finally("read", "2", "2"),
+        CrashTest("kafka").ok(1, "poll", polled).finally("poll", polled, R"([["poll",{}]])"),
+        CrashTest("txn-list-append")
+            .ok(1, "txn", R"([["r",1,[7]]])")
+            .finally("txn", R"([["r",1,[7]]])", R"([["r",1,null]])"),
+        CrashTest("txn-rw-register")
+            .ok(1, "txn", R"([["r",1,7]])")
+            .finally("txn", R"([["r",1,null]])", R"([["r",1,null]])")}) {
+    INFO(to_jsonl(test.history()));
+    CHECK(test.as_survivors().starts_with("lost: "));
+  }
+}
+
+TEST_CASE("survivors must agree, but either of two concurrent writes may win") {
+  CHECK(CrashTest("pn-counter").finally("read", "2", "3").as_survivors().starts_with("diverged"));
+  CHECK(CrashTest("pn-counter").ok(1, "read", "3").finally("read", "2", "2").as_durable() == "");
+  const CrashTest writes =
+      CrashTest("txn-rw-register").ok(1, "txn", R"([["w",1,6]])").ok(0, "txn", R"([["w",1,7]])");
+  const char* const six = R"([["r",1,6]])";
+  const char* const seven = R"([["r",1,7]])";
+  CHECK(CrashTest(writes).finally("txn", six, six).as_durable() == "");
+  CHECK(CrashTest(writes).finally("txn", seven, seven).as_durable() == "");
+  CHECK(CrashTest(writes).finally("txn", six, seven).as_durable().starts_with("diverged"));
+}
+
+TEST_CASE("each survivor must answer final reads, and must know the keys of lin-kv") {
+  const CrashTest test =
+      CrashTest("lin-kv").ok(0, "write", "[1,7]").finally("read", "[1,7]", "[1,7]");
+  CHECK(test.as_durable() == "");
+  History history = test.history();
+  history.back().type = OpType::fail;
+  history.back().error = "net-timeout";
+  CHECK(test.judge(history).starts_with("survivor-unavailable: n2 survived"));
+  history.back().error = {"key-does-not-exist", "no such key"};
+  CHECK(contains(test.judge(history), "did not find key 1"));
+  CHECK(test.judge(history_of_survivors(history)) == "");
+}

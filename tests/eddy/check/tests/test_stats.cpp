@@ -1,0 +1,34 @@
+#include "tests/catch.hpp"
+#include "tests/eddy/check/stats.hpp"
+#include "tests/eddy/check/tests/test_script.hpp"
+
+using namespace eddy;
+using glomers::operator""ms;
+
+TEST_CASE("operations are counted by how they ended") {
+  Script script;
+  script.invoke(0, "read").ok(0).invoke(0, "read").fail(0).invoke(0, "write").info(0);
+  const StatsByF stats = operation_stats(script.invoke(1, "read").ok(1).fault("kill").history());
+  REQUIRE(stats.size() == 2);
+  CHECK(stats.at("read").ok == 2);
+  CHECK(stats.at("read").fail == 1);
+  CHECK(stats.at("write").info == 1);
+  CHECK(sum_of(stats).count() == 4);
+}
+
+TEST_CASE("latencies are those of operations that are ok") {
+  Script script;
+  for (int i = 0; i < 100; ++i) script.invoke(0, "read").wait_ms(i).ok(0);
+  script.invoke(0, "read").wait_ms(5000).info(0);
+  const OperationStats read = operation_stats(script.history()).at("read");
+  CHECK(read.p50_ms == 51);
+  CHECK(read.p95_ms == 96);
+  CHECK(read.p99_ms == 100);
+  CHECK(read.max_ms == 100);
+}
+
+TEST_CASE("the rate counts operations that began in the main phase") {
+  Script script;
+  for (int i = 0; i < 10; ++i) script.invoke(0, "read").ok(0);
+  CHECK(achieved_rate(script.history(), 10ms) == 500);
+}

@@ -1,0 +1,100 @@
+#include "tests/eddy/check/text.hpp"
+
+#include <numeric>
+
+#include "glomers/json.hpp"
+
+namespace eddy {
+namespace {
+
+/// Decodes one character of valid UTF-8.
+unsigned code_point(std::string_view character) {
+  unsigned code = static_cast<unsigned char>(character[0]) & (0xffU >> character.size());
+  for (const char c : character.substr(1))
+    code = code << 6 | (static_cast<unsigned char>(c) & 0x3fU);
+  return code;
+}
+
+/// DEL and the C1 controls, line separators, and the controls of the direction of text. load.js
+/// has the same list.
+bool controls_display(unsigned code) {
+  return (code >= 0x7f && code <= 0x9f) || code == 0x61c || code == 0x200e || code == 0x200f ||
+         (code >= 0x2028 && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069);
+}
+
+/// Levenshtein's distance. row[j] is the distance between the letters of `a` so far and the first j
+/// letters of `b`.
+std::size_t edit_distance(const std::string& a, const std::string& b) {
+  std::vector<std::size_t> row(b.size() + 1);
+  std::iota(row.begin(), row.end(), std::size_t{0});
+  for (const char letter : a) {
+    std::size_t diagonal = row[0]++;
+    for (std::size_t j = 0; j < b.size(); ++j) {
+      const std::size_t replaced = diagonal + (letter != b[j]);
+      diagonal = row[j + 1];
+      row[j + 1] = std::min({replaced, row[j] + 1, row[j + 1] + 1});
+    }
+  }
+  return row.back();
+}
+
+}  // namespace
+
+std::string abbreviate(std::string text) {
+  constexpr std::size_t max_bytes = 200;
+  constexpr std::string_view dots = "...";
+  if (text.size() <= max_bytes) return text;
+  std::size_t end = max_bytes - dots.size();
+  while (end > 0 && (text[end] & 0xc0) == 0x80) --end;  // within a character
+  return text.substr(0, end).append(dots);
+}
+
+std::string printable(std::string_view text) {
+  std::string result;
+  while (!text.empty()) {
+    const unsigned first = static_cast<unsigned char>(text[0]);
+    std::string_view character = text.substr(0, first < 0xc0   ? 1
+                                                : first < 0xe0 ? 2
+                                                : first < 0xf0 ? 3
+                                                               : 4);
+    if ((first < ' ' && first != '\n' && first != '\t') || (first >= 0x80 && !is_utf8(character))) {
+      character = text.substr(0, 1);
+      result += fmt::format("\\x{:02x}", first);
+    } else if (const unsigned code = code_point(character); controls_display(code)) {
+      result += fmt::format("\\u{:04x}", code);  // so JSON stays JSON
+    } else {
+      result += character;
+    }
+    text.remove_prefix(character.size());
+  }
+  return result;
+}
+
+bool is_utf8(std::string_view text) {
+  try {
+    glomers::Json(text).dump();
+    return true;
+  } catch (const glomers::Json::type_error&) {
+    return false;
+  }
+}
+
+std::string suggestion(const std::string& word, const Words& names) {
+  const auto distance = [&](const std::string& name) {
+    return name.starts_with(word) ? 0 : edit_distance(word, name);
+  };
+  const std::string nearest = std::ranges::min(names, {}, distance);
+  const bool is_near = distance(nearest) <= std::max<std::size_t>(2, word.size() / 3);
+  return is_near ? fmt::format(" (did you mean {}?)", nearest) : "";
+}
+
+std::string shell_word(const std::string& word) {
+  constexpr const char* plain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./,:=+@%";
+  if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;
+  std::string text = "'";
+  for (const char c : word) text += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return text + '\'';
+}
+
+}  // namespace eddy

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace eddy {
+
+using Words = std::vector<std::string>;
+
+inline bool contains(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
+}
+
+template <class T>
+bool contains(const std::vector<T>& items, const std::type_identity_t<T>& item) {
+  return std::find(items.begin(), items.end(), item) != items.end();
+}
+
+/// The parts between the separators. A trailing separator adds no empty part.
+inline std::vector<std::string> split(const std::string& text, char separator) {
+  std::vector<std::string> parts;
+  std::istringstream in(text);
+  for (std::string part; std::getline(in, part, separator);) parts.push_back(std::move(part));
+  return parts;
+}
+
+/// The text without the blanks around it, and without the CR of a Windows line end.
+inline std::string trimmed(const std::string& text) {
+  const auto first = text.find_first_not_of(" \t\r");
+  if (first == std::string::npos) return "";
+  return text.substr(first, text.find_last_not_of(" \t\r") - first + 1);
+}
+
+/// The first 200 bytes of the text, for messages. "..." replaces the rest.
+std::string abbreviate(std::string text);
+
+template <class Range>
+std::string joined(const Range& items, std::string_view separator) {
+  return fmt::format("{}", fmt::join(items, separator));
+}
+
+bool is_utf8(std::string_view text);
+
+/// The text with control characters as "\x1b" or "\u202e", except for newlines and tabs, and with
+/// invalid UTF-8 as "\xff". For text from nodes, which must not control the terminal.
+std::string printable(std::string_view text);
+
+/// " (did you mean --rate?)" if one of the names begins with the word or is spelt nearly like it.
+std::string suggestion(const std::string& word, const Words& names);
+
+/// The text quoted as one word of a shell command.
+std::string shell_word(const std::string& word);
+
+}  // namespace eddy

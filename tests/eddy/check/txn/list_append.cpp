@@ -1,0 +1,288 @@
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/txn/txn_anomalies.hpp"
+
+namespace eddy {
+namespace {
+
+using List = std::vector<int>;  ///< elements, as versions
+
+/// Like all of this checker, it throws CheckerError where Elle throws. `appended` collects the
+/// elements of all invocations.
+MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, TxnHistory& history) {
+  static const Json null;
+  const Json& key = json[1];
+  const Json& value = json.size() > 2 ? json[2] : null;
+  if (json[0] == "append") {
+    const int element = history.version(key, value);
+    if (op.type == OpType::invoke && !appended.insert(element).second)
+      throw CheckerError("duplicate-appends",
+                         Sentence("{} appended {} to key {}, which another append had already "
+                                  "done: elements must be unique",
+                                  client_of(op), quote(value), quote(key)));
+    return {.is_write = true, .version = element};
+  }
+  if (json[0] != "r")
+    throw CheckerError(
+        "unexpected-micro-op",
+        Sentence("{} executed {}, which is neither r nor append", client_of(op), quote(json)));
+  if (!value.is_null() && !value.is_array())
+    throw CheckerError("not-a-list", Sentence("{} read {} from key {}, which is not a list",
+                                              client_of(op), quote(value), quote(key)));
+  MicroOp read = {.is_null = value.is_null(), .version = history.version(key, nullptr)};
+  for (const Json& element : value) read.elements.push_back(history.version(key, element));
+  if (!read.elements.empty()) read.version = read.elements.back();
+  return read;
+}
+
+TxnHistory read_append_txns(const History& history) {
+  for (const Op& op : history)
+    if (op.type == OpType::ok && op.value.is_null())
+      throw CheckerError("null-txn", client_of(op) + " got null instead of a transaction");
+  std::set<int> appended;
+  TxnHistory result = read_txns(history, true, std::bind_front(read_list_op, std::ref(appended)));
+  for (Txn& txn : result.txns) {
+    std::set<int> reads;
+    for (const MicroOp& micro_op : txn.completed) {
+      if (micro_op.is_write)
+        txn.writes.push_back(micro_op.version);
+      else if (txn.ok() || !micro_op.is_null)  // otherwise it is unknown what it read
+        reads.insert(micro_op.version);
+    }
+    txn.reads.assign(reads.begin(), reads.end());
+  }
+  return result;
+}
+
+class ListChecker {
+ public:
+  ListChecker(const TxnHistory& history, TxnVerdict& verdict)
+      : history_(history), verdict_(verdict), longest_(history.keys.size()) {
+    for (const Txn& txn : history_.txns)
+      for (const MicroOp& micro_op : txn.completed) {
+        List& longest = longest_[at(history_.key_number(micro_op.version))];
+        if (micro_op.elements.size() >= longest.size()) longest = micro_op.elements;
+      }
+    // If nobody read a key that has only one append, Elle takes this for the whole list.
+    std::vector<List> elements(history.keys.size());
+    for (int version = 0; version < static_cast<int>(history.versions.size()); ++version)
+      if (!history.is_initial(version))
+        elements[at(history.key_number(version))].push_back(version);
+    for (std::size_t key = 0; key < longest_.size(); ++key)
+      if (longest_[key].empty() && elements[key].size() == 1) longest_[key] = elements[key];
+  }
+
+  /// The elements of the longest list in their order, then those that nobody read.
+  VersionOrder order_versions() const {
+    VersionOrder order = index_accesses(history_);
+    std::set<int> seen;
+    List last;  // by key
+    for (int key = 0; key < static_cast<int>(longest_.size()); ++key) {
+      last.push_back(history_.initial(key));
+      for (const int element : longest_[at(key)])
+        if (seen.insert(element).second)
+          order.next[at(std::exchange(last.back(), element))].push_back(element);
+    }
+    for (int element = 0; element < static_cast<int>(history_.versions.size()); ++element)
+      if (!order.writers[at(element)].empty() && seen.count(element) == 0)
+        order.next[at(last[at(history_.key_number(element))])].push_back(element);
+    return order;
+  }
+
+  void find_anomalies() {
+    find_dirty_updates();
+    find_incompatible_orders();
+    each_read([&](const Txn& txn, const MicroOp& read) { find_duplicates(txn, read); });
+    for (const Txn& txn : history_.txns) {
+      if (!txn.ok()) continue;
+      find_future_read(txn);
+      find_internal(txn);
+      find_forgotten_elements(txn);
+    }
+  }
+
+ private:
+  /// Calls f(txn, read) for the reads of all transactions in the graph.
+  template <class F>
+  void each_read(const F& f) const {
+    for (const Txn& txn : history_.txns)
+      for (const MicroOp& micro_op : txn.completed)
+        if (history_.is_in_graph(txn) && !micro_op.is_write) f(txn, micro_op);
+  }
+
+  Sentence read_text(const Txn& txn, const MicroOp& read) const {
+    return Sentence("{} read {} from key {}", client_of(*txn.invocation),
+                    read.is_null ? "null" : quote(history_.list_of(read.elements)),
+                    quote(history_.key_of(read.version)));
+  }
+
+  /// `dirty-update`: an ok transaction appended to a list that had an element of a failed one.
+  /// Throws CheckerError for an element that no transaction appended.
+  void find_dirty_updates() {
+    std::map<int, const Txn*> writers;  // by element
+    for (const Txn& txn : history_.txns)
+      for (const int element : txn.writes) writers[element] = &txn;
+    for (const List& list : longest_) {
+      int dirty = -1;
+      for (const int element : list) {
+        const auto writer = writers.find(element);
+        if (writer == writers.end())
+          throw CheckerError(
+              "no-writer-of-element",
+              Sentence("a list from key {} has {}{}, which no completed transaction appended",
+                       quote(history_.key_of(element)), quote(history_.value_of(element)),
+                       type_mismatch(history_.value_of(element))));
+        if (writer->second->failed()) dirty = element;
+        if (dirty < 0 || !writer->second->ok()) continue;
+        verdict_.add(
+            "dirty-update",
+            Sentence("{} appended {} to key {} after {}, which {} appended in a "
+                     "transaction that failed.",
+                     client_of(*writer->second->invocation), quote(history_.value_of(element)),
+                     quote(history_.key_of(element)), quote(history_.value_of(dirty)),
+                     client_of(*writers[dirty]->invocation)),
+            values_of(history_, dirty));
+        dirty = -1;
+      }
+    }
+  }
+
+  /// `incompatible-order`: a list is not the beginning of the longest one. One for each key.
+  void find_incompatible_orders() {
+    std::set<int> reported;  // keys
+    each_read([&](const Txn& txn, const MicroOp& read) {
+      const int key = history_.key_number(read.version);
+      const List& longest = longest_[at(key)];
+      if (std::equal(read.elements.begin(), read.elements.end(), longest.begin())) return;
+      if (!reported.insert(key).second) return;
+      verdict_.add("incompatible-order",
+                   Sentence("{}, which is not the beginning of {}, a list that was read as well.",
+                            read_text(txn, read), quote(history_.list_of(longest))),
+                   {{"key", history_.key_of(read.version)}});
+    });
+  }
+
+  void find_duplicates(const Txn& txn, const MicroOp& read) {
+    std::set<int> seen;
+    List repeated;
+    for (const int element : read.elements)
+      if (!seen.insert(element).second) repeated.push_back(element);
+    if (repeated.empty()) return;
+    const Json& first = history_.value_of(repeated[0]);
+    // Elle sorts them, and throws if they have no order.
+    for (const int element : repeated) compare_values(first, history_.value_of(element));
+    verdict_.add("duplicate-elements",
+                 Sentence("{}, which has {} more than once, though it was appended once.",
+                          read_text(txn, read), quote(first)),
+                 values_of(history_, repeated[0]));
+  }
+
+  /// `future-read`: a transaction read what it appends later.
+  void find_future_read(const Txn& txn) {
+    std::set<int> later(txn.writes.begin(), txn.writes.end());
+    for (const MicroOp& micro_op : txn.completed) {
+      if (micro_op.is_write) later.erase(micro_op.version);
+      for (const int element : micro_op.elements) {
+        if (later.count(element) == 0) continue;
+        return verdict_.add("future-read",
+                            Sentence("{}, which has {} before the transaction itself appends it.",
+                                     read_text(txn, micro_op), quote(history_.value_of(element))),
+                            values_of(history_, element));
+      }
+    }
+  }
+
+  /// `internal`: a list does not fit what the transaction itself read and appended before.
+  void find_internal(const Txn& txn) {
+    struct Expected {
+      List end;
+      bool is_whole = false;  ///< `end` is the whole list
+      bool was_null = false;  ///< Elle lets any list follow a null, until there is an append
+    };
+    std::map<int, Expected> expected_by_key;
+    for (const MicroOp& micro_op : txn.completed) {
+      Expected& expected = expected_by_key[history_.key_number(micro_op.version)];
+      if (micro_op.is_write) {
+        expected.end.push_back(micro_op.version);
+        if (std::exchange(expected.was_null, false)) expected.is_whole = true;
+        continue;
+      }
+      const List& list = micro_op.elements;
+      const bool fits = expected.is_whole ? !micro_op.is_null && list == expected.end
+                                          : list.size() >= expected.end.size() &&
+                                                std::equal(expected.end.rbegin(),
+                                                           expected.end.rend(), list.rbegin());
+      if (!fits)
+        return verdict_.add(
+            "internal",
+            Sentence("{}, but after its own reads and appends the list should {} {}.",
+                     read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
+                     quote(history_.list_of(expected.end))),
+            {{"key", history_.key_of(micro_op.version)}});
+      expected = {list, !micro_op.is_null, micro_op.is_null};
+    }
+  }
+
+  /// Strict-only: a list lacks what the process had read or appended in an earlier
+  /// transaction.
+  void find_forgotten_elements(const Txn& txn) {
+    auto& known = known_[txn.invocation->process];
+    for (const MicroOp& read : txn.completed) {
+      if (read.is_write) continue;
+      const std::set<int> seen(read.elements.begin(), read.elements.end());
+      const std::set<int>& expected = known[history_.key_number(read.version)];
+      const auto missing =
+          std::ranges::find_if(expected, [&](int element) { return seen.count(element) == 0; });
+      if (missing == expected.end()) continue;
+      verdict_.result.add_strict_only(
+          "forgotten-element",
+          Sentence("{} read a list from key {} that lacks {}, though the process had already read "
+                   "or appended it.",
+                   client_of(*txn.invocation), quote(history_.key_of(read.version)),
+                   quote(history_.value_of(*missing))),
+          values_of(history_, *missing));
+    }
+    for (const MicroOp& micro_op : txn.completed) {
+      std::set<int>& elements = known[history_.key_number(micro_op.version)];
+      elements.insert(micro_op.elements.begin(), micro_op.elements.end());
+      if (micro_op.is_write) elements.insert(micro_op.version);
+    }
+  }
+
+  const TxnHistory& history_;
+  TxnVerdict& verdict_;
+  std::vector<List> longest_;  ///< the longest list that was read, by key
+  /// What the ok transactions of each process have read or appended, by key.
+  std::map<std::int64_t, std::map<int, std::set<int>>> known_;
+};
+
+/// Judges transactions that append to lists and read whole lists, as Elle's list-append does
+/// (Kingsbury and Alvaro, "Elle: inferring isolation anomalies from experimental observations",
+/// 2020). A list shows the order in which its elements were appended, so all dependencies between
+/// transactions are known except those of appends that nobody read.
+///
+/// The result is that of check_txn_rw_register(). A history in which no transaction depends on
+/// another one is unknown.
+CheckResult check_txn_list_append(const History& history, const CheckOptions& options) {
+  TxnVerdict verdict(options);
+  const TxnHistory txns = read_append_txns(history);
+  ListChecker checker(txns, verdict);
+  checker.find_anomalies();
+  return check_txns(txns, checker.order_versions(), verdict);
+}
+
+}  // namespace
+
+Checker txn_list_append_checker() {
+  return {.name = "txn-list-append",
+          .check = check_txn_list_append,
+          .recognizes = [](const Op& op) { return is_txn(op, "append"); },
+          .check_final_reads = check_final_elements};
+}
+
+}  // namespace eddy

@@ -1,0 +1,99 @@
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "tests/eddy/check/checker.hpp"
+#include "tests/eddy/check/values.hpp"
+
+namespace eddy {
+namespace {
+
+using Ops = std::vector<const Op*>;
+
+/// Maelstrom's order of ids, in which 1 and 1.0 are equal. Throws CheckerError.
+struct IdOrder {
+  bool operator()(const Json& a, const Json& b) const { return compare_values(a, b) < 0; }
+};
+
+/// Ids that were generated more than once, with the operations that returned them.
+using Duplicates = std::map<Json, Ops, IdOrder>;
+
+/// Returns [least, greatest]. As in Maelstrom's checker, each id must be comparable with the two,
+/// even if it is one of them. Throws CheckerError.
+Json range_of(const Ops& generated) {
+  Json least;
+  Json greatest;
+  for (const Op* op : generated) {
+    if (op == generated.front() || compare_values(op->value, least) < 0) least = op->value;
+    if (op == generated.front() || compare_values(op->value, greatest) > 0) greatest = op->value;
+  }
+  return Json::array({least, greatest});
+}
+
+/// Returns [[id, count], ...] of the 48 most frequent duplicates, sorted by id. Of equally frequent
+/// ones it prefers the greatest.
+Json most_frequent(const Duplicates& duplicates) {
+  std::vector<std::pair<Json, Ops>> ids(duplicates.rbegin(), duplicates.rend());
+  std::ranges::stable_sort(
+      ids, [](const auto& a, const auto& b) { return a.second.size() > b.second.size(); });
+  if (ids.size() > 48) ids.resize(48);
+  Json list = Json::array();
+  for (const auto& [id, ops] : Duplicates(ids.begin(), ids.end()))
+    list.push_back(Json::array({id, ops.size()}));
+  return list;
+}
+
+void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
+  Sentence sentence("{} got the id {}, which {} had got before.", client_of(*ops[1]), quote(id),
+                    client_of(*ops[0]));
+  if (ops.size() > 2) sentence += Sentence(" It was generated {} times.", ops.size());
+  result.add("duplicated", sentence, {{"id", id}, {"times", ops.size()}});
+}
+
+/// No id may be generated twice; ids differ if their values or types do. Figures:
+/// "attempted-count", "acknowledged-count", "duplicated-count", "duplicated", "range". The verdict
+/// is unknown if the ids cannot be compared with each other ("not-comparable").
+CheckResult check_unique_ids(const History& history, const CheckOptions&) {
+  std::size_t attempted = 0;
+  Ops generated;
+  Interner numbers;
+  std::vector<Ops> ops_by_id;
+  for (const Op& op : history) {
+    if (op.f != "generate") continue;
+    if (op.type == OpType::invoke) ++attempted;
+    if (op.type != OpType::ok) continue;
+    generated.push_back(&op);
+    const std::size_t number = numbers.number(op.value);
+    if (number == ops_by_id.size()) ops_by_id.emplace_back();
+    ops_by_id[number].push_back(&op);
+  }
+
+  CheckResult result;
+  result.figures = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
+  if (const std::size_t null = numbers.number(nullptr); null < ops_by_id.size())  // else it is new
+    result.add_strict_only("null-id",
+                           client_of(*ops_by_id[null][0]) + " got null, which is not an id.");
+  std::erase_if(ops_by_id, [](const Ops& ops) { return ops.size() < 2; });
+  try {
+    result.figures["range"] = range_of(generated);
+    Duplicates duplicates;
+    for (const Ops& ops : ops_by_id) duplicates.emplace(ops[0]->value, ops);
+    result.figures["duplicated-count"] = duplicates.size();
+    result.figures["duplicated"] = most_frequent(duplicates);
+    for (const auto& [id, ops] : duplicates) explain_duplicate(id, ops, result);
+  } catch (const CheckerError& error) {
+    for (const Ops& ops : ops_by_id) explain_duplicate(ops[0]->value, ops, result);
+    result.set_unknown(error.code, error.sentence + ", so the ids have no range.");
+  }
+  return result;
+}
+
+}  // namespace
+
+Checker unique_ids_checker() {
+  return {.name = "unique-ids", .check = check_unique_ids, .recognizes = [](const Op& op) {
+            return op.f == "generate";
+          }};
+}
+
+}  // namespace eddy

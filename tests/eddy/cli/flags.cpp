@@ -1,0 +1,178 @@
+#include "tests/eddy/cli/flags.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+#include <type_traits>
+
+#include "tests/eddy/check/text.hpp"
+
+namespace eddy {
+namespace {
+
+/// "0-4,9,17", or "none"
+std::string ranges_text(const OperationNumbers& numbers) {
+  std::string text;
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
+    const std::size_t first = numbers[i];
+    while (i + 1 < numbers.size() && numbers[i + 1] == numbers[i] + 1) ++i;
+    text += (text.empty() ? "" : ",") + std::to_string(first);
+    if (numbers[i] > first) text += '-' + std::to_string(numbers[i]);
+  }
+  return text.empty() ? "none" : text;
+}
+
+template <class Number>
+Number parse_number(const Option& option, const std::string& text) {
+  std::istringstream in(text);
+  Number number{};
+  const bool has_wrong_sign = std::is_unsigned_v<Number> && text.starts_with('-');
+  const std::string kind = std::is_integral_v<Number> ? "whole number" : "number";
+  require(in >> number && in.eof() && !has_wrong_sign, fmt::format("'{}' is not a {}", text, kind));
+  require(number >= option.min && number <= option.max,
+          fmt::format("must be from {:g} to {:g}", option.min, option.max));
+  return number;
+}
+
+OperationNumbers parse_ranges(const Option& option, const std::string& text) {
+  OperationNumbers numbers;
+  if (text == "none") return numbers;
+  for (const std::string& range : split(text + ',', ',')) {
+    const auto dash = range.find('-');
+    const auto first = parse_number<std::size_t>(option, range.substr(0, dash));
+    const auto last = dash == std::string::npos
+                          ? first
+                          : parse_number<std::size_t>(option, range.substr(dash + 1));
+    require(first <= last && (numbers.empty() || numbers.back() < first),
+            fmt::format("the numbers in '{}' must rise", text));
+    for (std::size_t number = first; number <= last; ++number) numbers.push_back(number);
+  }
+  return numbers;
+}
+
+std::string parse_word(const Option& option, const std::string& text) {
+  const std::string word = option.convert ? option.convert(text) : text;
+  const Words& choices = option.choices;
+  require(choices.empty() || contains(choices, word),
+          fmt::format("'{}' is not one of {}", word, joined(choices, ", ")));
+  return word;
+}
+
+template <class T>
+void parse(const Option& option, const std::string& text, T& value) {
+  if constexpr (std::is_same_v<T, bool>) {
+    require(text.empty() || text == "true" || text == "false", "must be true or false");
+    value = text != "false";
+  } else if constexpr (std::is_same_v<T, std::string>) {
+    value = parse_word(option, text);
+  } else if constexpr (std::is_same_v<T, Words>) {
+    value.clear();
+    for (const std::string& word : split(text, ',')) {
+      value.push_back(parse_word(option, trimmed(word)));
+      require(std::ranges::count(value, value.back()) == 1,
+              fmt::format("'{}' is given twice", value.back()));
+    }
+  } else if constexpr (std::is_same_v<T, std::optional<OperationNumbers>>) {
+    value = parse_ranges(option, text);
+  } else if constexpr (std::is_same_v<T, std::optional<double>>) {
+    value = text == "total" ? 1 : parse_number<double>(option, text);
+  } else {
+    value = parse_number<T>(option, text);
+  }
+}
+
+/// The option that a word such as --rate or -w names.
+const Option& option_named(const std::string& word, const std::vector<Option>& options) {
+  Words names;
+  for (const Option& option : options) {
+    names.push_back("--" + option.name);
+    if (word == names.back() || (option.letter != 0 && word == std::string{'-', option.letter}))
+      return option;
+  }
+  throw std::invalid_argument("there is no option " + word + suggestion(word, names));
+}
+
+}  // namespace
+
+Json Option::value() const {
+  const auto json_of = [](const auto* value) -> Json {
+    using T = std::remove_cvref_t<decltype(*value)>;
+    if constexpr (std::is_same_v<T, std::optional<OperationNumbers>>)
+      return *value ? Json(ranges_text(**value)) : Json();
+    else if constexpr (std::is_same_v<T, std::optional<double>>)
+      return *value ? Json(**value) : Json();
+    else
+      return *value;
+  };
+  return std::visit(json_of, variable);
+}
+
+std::string Option::text() const {
+  const Json json = value();
+  if (json.is_null() || json == false) return "";
+  if (json.is_string()) return json;
+  if (json.is_array()) return joined<Words>(json, ",");
+  const std::string text = json.dump();  // the shortest text that gives the same number again
+  return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
+}
+
+void Option::set(const std::string& text) const {
+  try {
+    std::visit([&](auto* value) { parse(*this, text, *value); }, variable);
+  } catch (const std::invalid_argument& error) {
+    throw std::invalid_argument(fmt::format("--{}: {}", name, error.what()));
+  }
+}
+
+std::set<std::string> parse_options(const Words& words, const std::vector<Option>& options,
+                                    std::string* operand) {
+  std::set<std::string> given;
+  std::set<const Words*> lists;  // that have a value; two options may set the same one
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    if (word.size() < 2 || word[0] != '-') {
+      require(operand != nullptr, "not expected: " + word);
+      *std::exchange(operand, nullptr) = word;
+      continue;
+    }
+    const auto equals = word.find('=');
+    const Option& option = option_named(word.substr(0, equals), options);
+    std::string text;
+    if (equals != std::string::npos)
+      text = word.substr(equals + 1);
+    else if (!option.is_flag() && ++i == words.size())
+      throw std::invalid_argument(word + " needs a value");
+    else if (!option.is_flag())
+      text = words[i];
+    given.insert(option.name);
+    auto* const* const list = std::get_if<Words*>(&option.variable);
+    const bool has_begun = list && !lists.insert(*list).second;
+    option.set(has_begun ? option.text() + ',' + text : text);
+  }
+  return given;
+}
+
+std::string describe(const std::vector<Option>& options) {
+  constexpr std::size_t width = 100;
+  std::string text;
+  for (const Option& option : options) {
+    if (option.help.empty()) continue;
+    text += option.letter != 0 ? fmt::format("  -{}, --", option.letter) : "  --";
+    text += option.name + (option.is_flag() ? "" : " VALUE");
+    if (const std::string value = option.text(); !value.empty() && value != "0")
+      text += fmt::format(" (default: {})", value);
+    const std::string choices = option.choices.empty() ? "" : ": " + joined(option.choices, ", ");
+    std::istringstream words(option.help + choices);
+    std::size_t column = width;
+    for (std::string word; words >> word; column += 1 + word.size()) {
+      const bool fits = column + 1 + word.size() <= width;
+      if (!fits) column = 5;
+      text += (fits ? " " : "\n      ") + word;
+    }
+    text += '\n';
+  }
+  return text;
+}
+
+}  // namespace eddy

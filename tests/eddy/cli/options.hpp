@@ -1,0 +1,36 @@
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tests/eddy/cli/flags.hpp"
+#include "tests/eddy/run/options.hpp"
+
+// Converts between command lines and TestOptions.
+
+namespace eddy {
+
+/// The options of a test. They set the fields of this object.
+std::vector<Option> test_options(TestOptions& test);
+
+/// Returns only the named options.
+std::vector<Option> test_options(TestOptions& test, const Words& names);
+
+/// Handles the options that were `given` but have no effect in this test: throws
+/// std::invalid_argument for eddy's own, and adds a remark for Maelstrom's, whose command lines
+/// must keep working.
+void check_given(TestOptions& options, const std::set<std::string>& given);
+
+Json to_json(TestOptions options);
+
+/// The command that runs exactly this test again, for a shell.
+std::string command_line(const TestOptions& options);
+
+/// The options that differ from these defaults: " -w echo --seed 1 --rate 10".
+std::string changed_options(TestOptions options, TestOptions defaults);
+
+/// The node's arguments at the end of a command: " -- --durable", or nothing.
+std::string node_arguments(const TestOptions& options);
+
+}  // namespace eddy

@@ -1,0 +1,313 @@
+// eddy as a program. CMake defines EDDY_BROKEN_NODE as the path of a node that has a bug of choice,
+// BUILD as the build folder, and SOURCE as the project's folder.
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/history.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cli/tests/test_command_line_runner.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
+
+using namespace eddy;
+
+namespace {
+
+const std::string processes = "test --time-limit 1 --rate 50 --bin " EDDY_BROKEN_NODE " ";
+const std::string simulated =
+    "test --simulate --seed 1 --node-count 1 --time-limit 2 --bin " EDDY_BROKEN_NODE " ";
+
+/// The arguments of the command that is printed after this text.
+std::string command_after(const std::string& output, const std::string& text) {
+  const std::size_t begin = output.find(" test -w", output.find(text)) + 1;
+  return output.substr(begin, output.find('\n', begin) - begin);
+}
+
+Json latest_results(const CommandLine& eddy) {
+  return Json::parse(eddy.text_of("store/latest/results.json"));
+}
+
+History latest_history(const CommandLine& eddy) {
+  return read_history(eddy.text_of("store/latest/history.jsonl"));
+}
+
+}  // namespace
+
+TEST_CASE("the exit status of a test is the verdict") {
+  CommandLine eddy;
+  CHECK(eddy.run(simulated + "-w echo") == 0);
+  CHECK(eddy.run(simulated + "-w echo --rate 50 -- --bug wrong-echo") == 1);
+  CHECK(eddy.run(simulated + "-w broadcast --rate 0") == 2);
+  CHECK(eddy.run(simulated + "-w echo -- --bug unknown-destination") == 255);
+  CHECK(contains(eddy.output(), "there is no 'n99'"));
+}
+
+TEST_CASE("bad arguments have a status of their own, and are named") {
+  CommandLine eddy;
+  const std::pair<std::string, const char*> cases[] = {
+      {"", "a command is missing"},
+      {"tets -w echo", "did you mean test?"},
+      {"test", "lin-kv needs two clients"},
+      {"test -w ecko --simulate", "ecko"},
+      {"test -w ./bank.py --simulate", "no workload './bank.py' and no such file"},
+      {"test -w echo", "--bin"},
+      {"test -w echo --simulate --rate fast", "fast"},
+      {"test -w echo --simulate --seed 18446744073709551616", "--seed"},
+      {"test -w echo --seeds 5 --bin " EDDY_BROKEN_NODE, "--simulate"},
+      {simulated + "-w echo --time-limt 5", "did you mean --time-limit?"},
+      {"test -w echo --bin 'python3 x.py'", "one file, and the program's arguments follow --"},
+      {simulated + "-w echo --rate inf", "--rate"},
+      {simulated + "-w echo --test-count 0", "must be from 1 to"},
+      {simulated + "-w echo --store ''", "--store: it needs a name"},
+      {simulated + "-w kafka --key-count 100000000", "must be from 1 to"},
+      {simulated + "-w echo --nemesis loss,pause,loss", "loss"},
+      {simulated + "-w echo --p-loss 0.1", "--p-loss needs --nemesis loss"},
+      {simulated + "-w echo --p-duplicate 0.9 --nemesis loss",
+       "--p-duplicate needs --nemesis duplicate"},
+      {simulated + "-w echo --p-loss 0 --nemesis loss", "--nemesis loss cannot take effect"},
+      {simulated + "-w echo --nemesis crash-stop", "--nemesis crash-stop cannot take effect"},
+      {simulated + "-w echo --nemesis one-way", "--nemesis one-way cannot take effect"},
+      {"explore -w echo --node-count 1 --nemesis partition",
+       "--nemesis partition cannot take effect"},
+      {"explore -w echo --operations 2 --script 'n0 echo 1'", "exclude each other"},
+      {simulated + "-w echo --operations 5,5", "--operations"},
+      {simulated + "-w echo --consistency-models PRAM", "PRAM"},
+      {simulated + "-w echo -- --bug no-such-bug", "no-such-bug"},
+      {simulated + "-w echo -- --bgu 3", "--bug"}};
+  for (const auto& [arguments, text] : cases) {
+    const int status = eddy.run(arguments);
+    INFO(arguments << ": " << eddy.output());
+    CHECK(status == 254);
+    CHECK(contains(eddy.output(), text));
+  }
+  CHECK(eddy.run("--help") == 0);
+  CHECK(eddy.run("test --help") == 0);
+}
+
+TEST_CASE("the last value of an option counts, and lists grow") {
+  CommandLine eddy;
+  REQUIRE(eddy.run(simulated + "-w kafka --rate 3 --nemesis loss -w echo --rate 50 "
+                               "--nemesis pause --availability 0 --strict --strict=false") == 0);
+  const Json options = latest_results(eddy)["options"];
+  CHECK(options["strict"] == false);
+  CHECK(options["workload"] == "echo");
+  CHECK(options["rate"] == 50);
+  CHECK(options["nemesis"] == Json({"loss", "pause"}));
+}
+
+TEST_CASE("results, history and report are in the store") {
+  CommandLine eddy;
+  REQUIRE(eddy.run(processes + "-w echo --node-count 1") == 0);
+  CHECK(latest_results(eddy)["valid"] == true);
+  CHECK(latest_history(eddy).size() ==
+        2 * latest_results(eddy)["stats"]["count"].get<std::size_t>());
+  CHECK(contains(eddy.text_of("store/latest/report.html"), "data-results"));
+}
+
+TEST_CASE("if the store cannot be written, the verdict is printed all the same") {
+  CommandLine eddy;
+  CHECK(eddy.run(simulated + "-w echo --store output/store") == 255);
+  CHECK(contains(eddy.output(), "verdict     valid"));
+  CHECK(contains(eddy.output(), ": Not a directory\n"));
+  CHECK(eddy.run(simulated + "-w echo --rate 100", "ulimit -f 16 && ") == 255);
+  CHECK(contains(eddy.output(), "history.jsonl: File too large\n"));
+  CHECK(latest_results(eddy)["valid"] == true);
+}
+
+TEST_CASE("a verdict that cannot be printed is a failure") {
+  if (!std::filesystem::exists("/dev/full")) return;
+  CommandLine eddy;
+  eddy.write("full", "#!/bin/sh\nexec \"$@\" >/dev/full");
+  for (const std::string& arguments : {simulated + "-w echo", simulated + "-w echo --seeds 2",
+                                       std::string("check -w echo store/latest")}) {
+    CHECK(eddy.run(arguments, "./full ") == 255);
+    CHECK(contains(eddy.output(), "cannot write to standard output"));
+  }
+}
+
+TEST_CASE("a damaged results.json is named") {
+  CommandLine eddy;
+  REQUIRE(eddy.run(simulated + "-w echo") == 0);
+  for (const char* text : {"{\"valid\": tr", "[]"}) {
+    eddy.write("store/latest/results.json", text);
+    for (const char* command : {"report", "check -w echo store/latest"}) {
+      CHECK(eddy.run(command) == 254);
+      CHECK(contains(eddy.output(), "store/latest/results.json is damaged"));
+    }
+    CHECK(eddy.run("report --index") == 0);
+    CHECK(contains(eddy.text_of("store/index.html"), "results.json is damaged"));
+  }
+}
+
+TEST_CASE("options of Maelstrom that have no effect get a note, and leave the verdict alone") {
+  CommandLine eddy;
+  CHECK(eddy.run(simulated + "-w echo --topology line --nemesis-interval 3") == 0);
+  CHECK(contains(eddy.output(), "--topology does nothing"));
+  CHECK(contains(eddy.output(), "--nemesis-interval does nothing"));
+  CHECK(eddy.run(simulated +
+                 "-w broadcast --topology line --nemesis partition --nemesis-interval 3") == 0);
+  CHECK_FALSE(contains(eddy.output(), "does nothing"));
+  CHECK(contains(eddy.output(), "--nemesis partition did nothing"));
+  CHECK(eddy.run(simulated + "-w echo --node-count 2 --nemesis services,loss") == 0);
+  CHECK(contains(eddy.output(), "--nemesis services, loss did nothing"));
+}
+
+TEST_CASE("the command of a smallest test has no options of the faults that it has left out") {
+  CommandLine eddy;
+  CHECK(eddy.run(simulated + "-w echo --rate 50 --node-count 2 --nemesis loss,one-way --p-loss 0.5 "
+                             "-- --bug wrong-echo") == 1);
+  INFO(eddy.output());
+  CHECK(eddy.run(command_after(eddy.output(), "\nagain ")) == 1);
+}
+
+TEST_CASE("what happened before a node failed is stored") {
+  CommandLine eddy;
+  CHECK(eddy.run(processes + "-w echo -- --bug exit") == 255);
+  CHECK_FALSE(latest_history(eddy).empty());
+  CHECK(contains(latest_results(eddy)["error"].get<std::string>(), "exited with status 3"));
+}
+
+TEST_CASE("a signal ends a test, and what happened until then is stored") {
+  CommandLine eddy;
+  for (const std::string signal : {"INT", "TERM"}) {
+    CHECK(eddy.run("test -w echo --time-limit 60 --rate 50 --bin " EDDY_BROKEN_NODE,
+                   "timeout --preserve-status --foreground -s " + signal + " 2 ") == 130);
+    CHECK(contains(eddy.output(), "interrupted"));
+    CHECK_FALSE(latest_history(eddy).empty());
+  }
+}
+
+TEST_CASE("text from nodes does not control the terminal") {
+  CommandLine eddy;
+  eddy.write("node", R"(#!/bin/sh
+    printf '\033[31mthe cause\302\233\342\200\256\233\303\251\n' >&2
+    printf 'a\000b\n'
+    read rest)");
+  CHECK(eddy.run("test -w echo --node-count 1 --log-stderr --bin ./node") == 255);
+  INFO(eddy.output());
+  CHECK(contains(eddy.output(), "n0: \\x1b[31mthe cause\\u009b\\u202e\\x9b\xc3\xa9\n"));
+  CHECK(contains(eddy.output(), "the line: a\\x00b"));
+  CHECK_FALSE(contains(eddy.output(), "\x1b"));
+  CHECK(contains(latest_results(eddy)["error"], "the cause"));
+}
+
+TEST_CASE("a reply to a client that is not waiting is named") {
+  CommandLine eddy;
+  eddy.write("node", R"(#!/bin/sh
+    read init
+    echo '{"src": "n0", "dest": "c0", "body": {"type": "init_ok", "in_reply_to": 1}}'
+    read topology
+    echo '{"src": "n0", "dest": "c1", "body": {"type": "topology_ok", "in_reply_to": 1}}'
+    read rest)");
+  const bool can_simulate = why_not_traced("/bin/sh").empty();  // saves waiting for the timeout
+  CHECK(eddy.run(std::string("test -w broadcast --node-count 1 --bin ./node") +
+                 (can_simulate ? " --simulate" : "")) == 255);
+  CHECK(contains(eddy.output(), "n0 replied to c1, which was not waiting for a reply"));
+  CHECK(latest_results(eddy)["build"].get<std::string>().starts_with("eddy "));
+}
+
+TEST_CASE("the printed command repeats the test exactly") {
+  CommandLine eddy;
+  REQUIRE(eddy.run(simulated + "-w echo --rate 31.0123456789 --latency 1.0987654321 "
+                               "--store 'a b' -- --bug none") == 0);
+  const std::string command = command_after(eddy.output(), "\nagain ");
+  INFO(command);
+  REQUIRE(eddy.run(command) == 0);
+  CHECK(eddy.text_of("store/latest/history.jsonl") == eddy.text_of("a b/latest/history.jsonl"));
+}
+
+TEST_CASE("a simulated test that fails is shrunk, and the smallest test can be repeated") {
+  CommandLine eddy;
+  CHECK(eddy.run(simulated + "-w txn-rw-register --rate 50 --concurrency 3 -- --bug dirty-read") ==
+        1);
+  const std::string smallest = eddy.text_of("store/latest/smallest/history.jsonl");
+  CHECK_FALSE(smallest.empty());
+  CHECK(smallest.size() < eddy.text_of("store/latest/history.jsonl").size() / 2);
+  const std::string command = command_after(eddy.output(), "\nagain ");
+  INFO(eddy.output());
+  CHECK(contains(command, "--operations "));
+  CHECK(eddy.run(command) == 1);
+  CHECK(eddy.text_of("store/latest/history.jsonl") == smallest);
+}
+
+TEST_CASE("many seeds can be run, even if each of them ends the process") {
+  CommandLine eddy;
+  CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 10") == 0);
+  CHECK(contains(eddy.output(), "10 seeds passed, 0 failed"));
+  CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 6 --keep-going -- --bug exit") == 1);
+  CHECK(contains(eddy.output(), "0 seeds passed, 6 failed"));
+  CHECK(contains(eddy.output(), "seed 1 and 5 more: the node's program ended the process"));
+  CHECK(eddy.run(simulated + "-w echo --rate 50 --no-shrink -- --bug wrong-echo") == 1);
+  CHECK_FALSE(contains(eddy.output(), "smallest"));
+}
+
+TEST_CASE("an exploration that is interrupted says what it has covered") {
+  CommandLine eddy;
+  CHECK(eddy.run("explore -w echo --operations 30 --deviations 5 --nemesis loss,pause "
+                 "--bin " EDDY_BROKEN_NODE,
+                 "timeout --preserve-status -s INT 2 ") == 130);
+  CHECK(contains(eddy.output(), "schedules run"));
+}
+
+TEST_CASE("a schedule is run in a process of its own") {
+  CommandLine eddy;
+  // The network is whole only when the last of two cuts has ended.
+  CHECK(eddy.run("explore -w broadcast --strict --nemesis partition --node-count 2 --window 12000 "
+                 "--long-fault 5000 --script 'n0 broadcast 1; wait 4500; n1 read; wait 3000; n1 "
+                 "read' --schedule 2:cut,5:cut") == 0);
+
+  const std::string one = "explore -w echo --bin " EDDY_BROKEN_NODE " --script 'n0 echo 1' ";
+  CHECK(eddy.run(one + "--schedule regular -- --bug exit") == 1);
+  CHECK(contains(eddy.output(), "ended the process with status 3"));
+  CHECK(eddy.run(one + "--nemesis loss --schedule 0:lost") == 254);
+}
+
+TEST_CASE("a program is tested as a workload like any other") {
+  CommandLine eddy;
+  eddy.write("tiny.sh", R"(#!/bin/sh
+    test $1 = check && sed -n 's/.*"index":\([0-9]*\).*"ok".*"echo":[^7].*/other: #\1 is wrong/p'
+    while test $1 = requests; do echo '{"type": "echo", "echo": 7}'; done)");
+  const std::string tiny = simulated + "-w ./tiny.sh --rate 50 ";
+  CHECK(eddy.run(tiny) == 0);
+  CHECK(contains(eddy.output(), "store/tiny/"));
+  CHECK(eddy.run("check -w ./tiny.sh store/latest") == 0);
+  CHECK(eddy.run(tiny + "--seeds 5") == 0);
+  CHECK(eddy.run("explore -w ./tiny.sh --operations 2 --bin " EDDY_BROKEN_NODE) == 0);
+  CHECK(eddy.run(tiny + "-- --bug wrong-echo") == 1);
+  INFO(eddy.output());
+  CHECK(contains(eddy.output(), "other: c1 of n0 is wrong"));
+  CHECK(eddy.run(command_after(eddy.output(), "\nagain ")) == 1);
+  eddy.write("tiny.sh", "#!/bin/sh\nexit 3");
+  CHECK(eddy.run(tiny) == 254);
+  CHECK(contains(eddy.output(), "n0` exited with status 3 instead of 0"));
+}
+
+TEST_CASE("each naive node fails as the README of its challenge shows", "[.slow]") {
+  struct Naive {
+    std::string folder;
+    std::string failing_options;
+    std::string anomaly;
+    std::string passing_options;
+  };
+  CommandLine eddy;
+  for (const Naive& node :
+       {Naive{"unique_ids", "-w unique-ids --node-count 3", "duplicated",
+              "-w unique-ids --node-count 1"},
+        Naive{"broadcast", "-w broadcast --nemesis partition", "lost", "-w broadcast"},
+        Naive{"g_counter", "-w g-counter --node-count 3 --rate 20", "seq-kv gave n0 an old state",
+              "-w g-counter --node-count 1 --concurrency 1 --rate 20"},
+        Naive{"kafka_log", "-w kafka --node-count 2 --rate 100 --latency 50",
+              "inconsistent-offsets", "-w kafka --node-count 1 --rate 50"},
+        Naive{"txn_rw_register",
+              "-w txn-rw-register --node-count 2 --rate 50 --latency 20 "
+              "--latency-dist exponential --consistency-models read-committed",
+              "G1b",
+              "-w txn-rw-register --node-count 1 --rate 50 --consistency-models read-committed"}}) {
+    const std::string test = "test --simulate --seed 1 --time-limit 10 --bin " BUILD "/" +
+                             node.folder + "/naive_" + node.folder + " ";
+    CHECK(eddy.run(test + node.failing_options) == 1);
+    INFO(node.folder << ": " << eddy.output());
+    CHECK(contains(eddy.output(), node.anomaly));
+    CHECK(eddy.run(test + node.passing_options) == 0);
+  }
+  CHECK(eddy.run("test -w echo --node-count 1 --bin " BUILD "/echo/naive_echo") == 255);
+  CHECK(contains(eddy.output(), "does it flush its output"));
+}

@@ -1,0 +1,94 @@
+// What eddy's documents say must be true. CMake defines SOURCE as the project's folder, and
+// EDDY_BROKEN_NODE as the path of a node.
+
+#include <filesystem>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cli/tests/test_command_line_runner.hpp"
+#include "tests/eddy/workloads/workload.hpp"
+
+using namespace eddy;
+
+namespace {
+
+/// The blocks of code in this language.
+std::vector<std::string> code_blocks(const std::string& document, const std::string& language) {
+  const std::string opening = "\n```" + language + "\n";
+  std::vector<std::string> blocks;
+  for (std::size_t at = 0; (at = document.find(opening, at)) != std::string::npos;) {
+    at += opening.size();
+    blocks.push_back(document.substr(at, document.find("```", at) - at));
+  }
+  return blocks;
+}
+
+}  // namespace
+
+TEST_CASE("Maelstrom's options work, do nothing and say so, or are refused") {
+  CommandLine eddy;
+  eddy.write("NAMES", "n7\nn8\n");
+  const std::string test = "test --simulate --seed 1 --time-limit 1 -w echo ";
+  for (const std::string options : {"--bin " EDDY_BROKEN_NODE,
+                                    "--node-count 3",
+                                    "--nodes 'a, b'",
+                                    "-n a -n b",
+                                    "--nodes-file NAMES",
+                                    "--concurrency 2n",
+                                    "--time-limit 1",
+                                    "--rate 10",
+                                    "--latency 10",
+                                    "--latency-dist uniform",
+                                    "--topology tree4",
+                                    "--nemesis 'partition, kill'",
+                                    "--nemesis-interval 5",
+                                    "--availability 0.9",
+                                    "--consistency-models 'PL-2, strict-serializable'",
+                                    "--key-count 5",
+                                    "--max-txn-length 2",
+                                    "--max-writes-per-key 8",
+                                    "--log-stderr",
+                                    "--log-net-send",
+                                    "--log-net-recv",
+                                    "--test-count 2",
+                                    "--help"}) {
+    INFO(options);
+    CHECK(eddy.run(test + options) == 0);
+    CHECK_FALSE(contains(eddy.output(), "does nothing here"));
+  }
+  for (const std::string options :
+       {"--leave-db-running", "--logging-json", "--username root", "--password root",
+        "--strict-host-key-checking", "--no-ssh", "--ssh-private-key FILE"}) {
+    INFO(options);
+    CHECK(eddy.run(test + options) == 0);
+    CHECK(contains(eddy.output(), "does nothing here"));
+  }
+  for (const std::string refused :
+       {"serve", "demo", "doc", "test -w txn-rw-register --consistency-models linearizable"}) {
+    INFO(refused);
+    CHECK(eddy.run(refused) == 254);
+  }
+}
+
+TEST_CASE("the examples of HISTORY.md are valid histories") {
+  CommandLine eddy;
+  const std::string text = eddy.text_of(SOURCE "/tests/eddy/HISTORY.md");
+  for (const std::string& workload : workload_names()) {
+    const std::size_t heading = text.find("\n## " + workload + "\n");
+    REQUIRE(heading != std::string::npos);
+    const std::string example = code_blocks(text.substr(heading), "json").at(0);
+    INFO(example);
+    eddy.write("history", example);
+    REQUIRE(eddy.run("check --json -w " + workload + " history") == 0);
+    CHECK_FALSE(Json::parse(eddy.output()).contains("explanations"));
+  }
+}
+
+TEST_CASE("the code of WORKLOADS.md is that of the example") {
+  const CommandLine eddy;
+  const std::string example = eddy.text_of(SOURCE "/tests/examples/python/bank.py");
+  const auto blocks = code_blocks(eddy.text_of(SOURCE "/tests/eddy/WORKLOADS.md"), "python");
+  CHECK(blocks.size() == 1);
+  for (const std::string& block : blocks) CHECK(block == example);
+}

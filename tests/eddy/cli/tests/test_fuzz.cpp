@@ -1,0 +1,89 @@
+// eddy fuzz as a program.
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cli/tests/test_command_line_runner.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
+
+using namespace eddy;
+
+TEST_CASE("fuzz passes correct nodes, and says what it has covered") {
+  CommandLine eddy;
+  for (const std::string workload : {"unique-ids", "broadcast", "g-counter", "txn-rw-register"}) {
+    const int status = eddy.run("fuzz --seed 1 --seeds 8 --jobs 1 -w " + workload);
+    INFO(eddy.output());
+    CHECK(status == 0);
+    CHECK(contains(eddy.output(), "8 passed, 0 inconclusive, 0 failed"));
+    CHECK(contains(eddy.output(), "services, kill, skew"));
+  }
+  CHECK(contains(eddy.output(), "checked     causal"));
+}
+
+TEST_CASE("fuzz shrinks a failure, names its faults, and prints a command that repeats it") {
+  CommandLine eddy;
+  const std::string fuzz = "fuzz -w broadcast --seed 1 --jobs 1 --bin " BUILD
+                           "/broadcast/naive_broadcast --nemesis duplicate,one-way";
+  REQUIRE(eddy.run(fuzz) == 1);
+  const std::string output = eddy.output();
+  INFO(output);
+  CHECK(contains(output, "smallest    lost"));
+  CHECK(contains(output, "faults      it needs one-way\n"));
+  const std::size_t command = output.find(" test -w", output.find("\nagain"));
+  CHECK(eddy.run(output.substr(command, output.find('\n', command) - command) + " --no-shrink") ==
+        1);
+  CHECK(contains(eddy.output(), "lost"));
+  CHECK(eddy.run(fuzz + " --no-shrink") == 1);
+  CHECK_FALSE(contains(eddy.output(), "smallest"));
+}
+
+TEST_CASE("fuzz uses only the listed faults, and passes arguments on to the node") {
+  CommandLine eddy;
+  const std::string fuzz =
+      "fuzz --seed 1 --seeds 5 --no-shrink --node-count 1 --bin " EDDY_BROKEN_NODE;
+  CHECK(eddy.run(fuzz + " -w lin-kv") == 0);
+  CHECK(eddy.run(fuzz + " -w lin-kv -- --bug blind-cas") == 1);
+  CHECK(eddy.run(fuzz + " -w unique-ids --nemesis default,kill") == 1);
+  CHECK(contains(eddy.output(), "duplicated"));
+  CHECK(eddy.run(fuzz + " -w echo --nemesis kill") == 0);
+  CHECK(contains(eddy.output(), " kill\nnot tried   partition"));
+  CHECK(eddy.run(fuzz + " -w echo -- --bug exit") == 1);
+  CHECK(eddy.run(fuzz + " -w echo --nemesis meteor") == 254);
+}
+
+TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {
+  CommandLine eddy;
+  CHECK(eddy.run("fuzz -w echo --seed 1 --time 0.05") == 0);
+  CHECK(eddy.run("test -w echo --simulate --time-limit 1 --seeds 2 --jobs 1") == 0);
+  CHECK(eddy.run("test -w echo --simulate --jobs 1") == 254);
+}
+
+TEST_CASE("a strict test does not pass nodes that stop replying, or ids that a crash repeats") {
+  const std::string node = COMPATIBILITY_PROGRAMS "/gives_no_answer.py";
+  if (!why_not_traced(node).empty()) return;
+  CommandLine eddy;
+  const std::string test =
+      "test --simulate --strict --no-shrink --seed 1 --node-count 2 "
+      "--concurrency 20 --time-limit 4 --bin " +
+      node;
+  CHECK(eddy.run(test + " -w broadcast -- only-n0") == 1);
+  CHECK(contains(eddy.output(), "no-final-read"));
+  // A history does not name the nodes, so here all of them are silent.
+  eddy.run("test --simulate -w broadcast --nodes n1 --time-limit 1 --no-shrink --bin " + node +
+           " -- only-n0");
+  CHECK(eddy.run("check --strict -w broadcast store/latest") == 1);
+  CHECK(contains(eddy.output(), "no-final-read"));
+
+  const std::string kills = " -w unique-ids --rate 20 --nemesis kill --nemesis-interval 1 ";
+  CHECK(eddy.run(test + kills + "-- wedge") == 1);
+  CHECK(contains(eddy.output(), "no-final-read"));
+  CHECK(eddy.run(test + kills + "--crash-tolerance survivors -- reset") == 1);
+  CHECK(contains(eddy.output(), "was generated"));
+}
+
+TEST_CASE("faults that could not take effect are refused") {
+  CommandLine eddy;
+  CHECK(eddy.run("fuzz -w echo --seeds 1 --node-count 1") == 0);
+  CHECK(eddy.run("fuzz -w echo --seeds 1 --node-count 1 --nemesis partition") == 254);
+  CHECK(eddy.run("explore -w echo --script 'n0 echo 1; wait 5000; n0 echo 2'") == 254);
+  CHECK(contains(eddy.output(), "longer --window"));
+}

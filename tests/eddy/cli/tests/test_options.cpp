@@ -1,0 +1,109 @@
+#include <stdexcept>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cli/options.hpp"
+#include "tests/eddy/run/options.hpp"
+
+using namespace eddy;
+
+namespace {
+
+TestOptions simulation_options(const std::string& workload) {
+  TestOptions options;
+  options.workload = workload;
+  options.simulate = true;
+  return options;
+}
+
+/// Why the options are refused; empty if they are not.
+std::string error_of(const TestOptions& options) {
+  try {
+    validate(options);
+  } catch (const std::invalid_argument& invalid) {
+    return invalid.what();
+  }
+  return "";
+}
+
+}  // namespace
+
+TEST_CASE("invalid options are refused with the reason") {
+  const auto error = [](const auto& change) {
+    TestOptions options = simulation_options("echo");
+    options.simulate = false;
+    options.bin = EDDY_BROKEN_NODE;
+    change(options);
+    return error_of(options);
+  };
+  CHECK(error([](TestOptions&) {}) == "");
+  CHECK(contains(error([](TestOptions& o) { o.workload = "ecko"; }), "no workload 'ecko'"));
+  CHECK(contains(error([](TestOptions& o) { o.bin = ""; }), "--bin"));
+  CHECK(contains(error([](TestOptions& o) { o.bin = "/nowhere"; }), "/nowhere"));
+  CHECK(contains(error([](TestOptions& o) { o.bin = "/etc/passwd"; }), "chmod +x /etc/passwd"));
+  CHECK(contains(error([](TestOptions& o) { o.faults = {"skew"}; }), "--simulate"));
+  CHECK(contains(error([](TestOptions& o) { o.concurrency = "2x"; }), "--concurrency"));
+  CHECK(contains(error([](TestOptions& o) {
+                   o.node_count = 1;
+                   o.node_names = {"a/b"};  // its log would be in a folder that does not exist
+                 }),
+                 "slash"));
+}
+
+TEST_CASE("a strict test with kill needs a node that survives it") {
+  for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
+    TestOptions options = simulation_options(workload);
+    options.faults = {"kill"};
+    const bool is_kafka = options.workload == "kafka";
+    options.node_arguments = is_kafka ? Words{"--acks", "local"} : Words{};
+    CHECK(error_of(options) == "");
+    options.strict = true;
+    CHECK(contains(error_of(options), "not durable"));
+    options.node_arguments = is_kafka ? Words{} : Words{"--durable"};
+    CHECK(error_of(options) == "");
+  }
+}
+
+TEST_CASE("the numbers of operations are written as ranges") {
+  TestOptions options;
+  options.operations = {0, 1, 2, 3, 4, 9, 17, 18};
+  const Option option = test_options(options, {"operations"}).at(0);
+  CHECK(option.text() == "0-4,9,17-18");
+  for (const char* text : {"0-4,9,17-18", "7", "none"}) {
+    option.set(text);
+    CHECK(option.text() == text);
+  }
+  for (const char* text : {"", "1,", "-", "1-", "a", "1.5", "2-1", "3,3", "1 2", "999999999999"})
+    CHECK_THROWS_AS(option.set(text), std::invalid_argument);
+}
+
+TEST_CASE("a flag is true or false") {
+  TestOptions options;
+  parse_options({"--strict", "--simulate=false"}, test_options(options));
+  CHECK((options.strict && !options.simulate));
+  CHECK_THROWS_AS(parse_options({"--strict=no"}, test_options(options)), std::invalid_argument);
+}
+
+TEST_CASE("concurrency is a number of clients, or of clients per node") {
+  TestOptions options;
+  options.node_count = 3;
+  options.concurrency = "4";
+  CHECK(worker_count(options) == 4);
+  options.concurrency = "2n";
+  CHECK(worker_count(options) == 6);
+  options.concurrency = "999999n";
+  CHECK_THROWS_AS(worker_count(options), std::invalid_argument);
+}
+
+TEST_CASE("the command that repeats a test leaves out defaults") {
+  TestOptions options = simulation_options("echo");
+  options.seed = 9;
+  options.node_count = 3;
+  options.rate = 0.5;
+  options.faults = {"partition", "kill"};
+  options.node_arguments = {"--flag", "it's"};
+  const std::string command = command_line(options);
+  CHECK(command.substr(command.find(" test ")) ==
+        " test -w echo --seed 9 --simulate --node-count 3 --rate 0.5 --nemesis partition,kill "
+        "-- --flag 'it'\\''s'");
+}

@@ -1,0 +1,189 @@
+#include <map>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cli/suite_programs.hpp"
+#include "tests/eddy/cli/tests/test_command_line_runner.hpp"
+#include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/cluster/tests/test_process_lives.hpp"
+
+using namespace eddy;
+namespace fs = std::filesystem;
+
+namespace {
+
+class SuiteRunner : public CommandLine {
+ public:
+  /// The rows of the table.
+  Json rows(const std::string& arguments, int expected_status) {
+    CHECK(run("suite --json " + arguments) == expected_status);
+    INFO(output());
+    const auto table = try_parse(output().substr(output().find("{\n")));  // after the progress
+    REQUIRE(table);
+    return (*table)["rows"];
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a suite holds figures against their limits, and its page links to the reports") {
+  SuiteRunner eddy;
+  eddy.write("table",
+             "few  | -w broadcast --time-limit 5 --node-count 3 | msgs/op<10\n"
+             "many | -w broadcast --time-limit 5 --node-count 3 | msgs/op<0.1\n");
+  const Json rows = eddy.rows("table --simulate", 1);
+  CHECK(rows[0]["verdict"] == "valid");
+  CHECK(rows[1]["verdict"] == "over limit");
+  const fs::path report = "store/latest/" + rows[0]["report"].get<std::string>();
+  CHECK(contains(eddy.text_of(report), "data-results"));
+  CHECK(contains(eddy.text_of("store/latest/index.html"), rows[0]["report"].get<std::string>()));
+  CHECK(eddy.rows("table --simulate --only few", 0).size() == 1);
+  CHECK(eddy.run("suite table --only none") == 254);
+  CHECK(contains(eddy.output(), "no such part: none"));
+}
+
+TEST_CASE("a line that is no part is an error that names it") {
+  SuiteRunner eddy;
+  for (const std::string line :
+       {"a | -w echo | max-ms=1", "a | -w echo | speed<1", "a", "a | -w echo --seeds 9"}) {
+    eddy.write("table", line);
+    CHECK(eddy.run("suite table") == 254);
+    CHECK(contains(eddy.output(), line.ends_with("speed<1") ? "no figure 'speed'" : line));
+  }
+  eddy.write("table", "a b | -w echo\na c | -w echo\n");
+  CHECK(eddy.run("suite table") == 254);
+  CHECK(contains(eddy.output(), "two parts are named a"));
+  for (const std::string name : {"../a", "a#1"}) {
+    eddy.write("table", name + " | -w echo");
+    CHECK(eddy.run("suite table") == 254);
+    CHECK(contains(eddy.output(), "letters, digits"));
+  }
+  eddy.write("table", "# a comment\n");
+  CHECK(eddy.run("suite table") == 254);
+  CHECK(contains(eddy.output(), "table has no tests"));
+}
+
+TEST_CASE("a signal ends a suite with its tests, and the page shows what was done") {
+  SuiteRunner eddy;
+  const std::string marker = "suite-" + std::to_string(getpid());
+  eddy.write("programs/echo", "#!/bin/sh\necho started >&2\nsleep 1000 # " + marker);
+  eddy.write("table", "fast | -w echo --simulate --bin " EDDY_BROKEN_NODE
+                      "\r\n"
+                      "slow | -w echo --node-count 1 -- " +
+                          marker + "\r\n");
+  CHECK(eddy.run("suite table --bin-dir programs",
+                 "timeout --preserve-status --foreground -s TERM 2 ") == 130);
+  CHECK_FALSE(process_lives(marker));
+  const std::string page = eddy.text_of("store/latest/index.html");
+  CHECK(contains(page, "\"verdict\":\"valid\""));
+  CHECK(contains(page, "\"verdict\":\"not run\""));
+}
+
+TEST_CASE("a suite finds programs with other names") {
+  SuiteRunner eddy;
+  for (const char* name :
+       {"maelstrom-counter", "unique_ids.py", "kafka_log", "broadcast-3e", "broadcast", "txn.js"})
+    eddy.write(fs::path("programs") / name, std::string("#!/bin/sh\necho I am ") + name + " >&2\n");
+  const Json rows = eddy.rows("--bin-dir programs --only 2,3a,4,5a,6a", 255);
+  CHECK(rows[0]["verdict"] == "failed");
+  for (const auto& [part, name] : std::map<std::string, std::string>{{"2", "unique_ids.py"},
+                                                                     {"3a", "broadcast"},
+                                                                     {"4", "maelstrom-counter"},
+                                                                     {"5a", "kafka_log"},
+                                                                     {"6a", "txn.js"}})
+    CHECK(contains(eddy.text_of("store/latest/" + part + "/output.txt"), "I am " + name + "\n"));
+}
+
+TEST_CASE("a program's name says which parts it is for") {
+  const auto program = [](const Words& names, const char* part, const char* workload) {
+    SuiteRunner eddy;
+    for (const std::string& name : names) eddy.write(name, "");
+    return find_program(eddy.folder(), part, workload).filename().string();
+  };
+  const Words words = {"grow-only-counter", "uid-generation",  "replicated-logs",
+                       "TotallyAvailable",  "txn-list-append", "pn_counter"};
+  CHECK(program(words, "2", "unique-ids") == "uid-generation");
+  CHECK(program(words, "4", "g-counter") == "grow-only-counter");
+  CHECK(program(words, "5b", "kafka") == "replicated-logs");
+  CHECK(program(words, "6b-partition", "txn-rw-register") == "TotallyAvailable");
+  CHECK(program(words, "mine", "pn-counter") == "pn_counter");
+  CHECK(program(words, "1", "echo") == "");
+  const Words numbers = {"3a-broadcast", "broadcast3c.py", "03_d", "challenge-4", "05-echo"};
+  CHECK(program(numbers, "3a", "broadcast") == "3a-broadcast");
+  CHECK(program(numbers, "3b", "broadcast") == "broadcast3c.py");
+  CHECK(program(numbers, "3c", "broadcast") == "broadcast3c.py");
+  CHECK(program(numbers, "3d", "broadcast") == "03_d");
+  CHECK(program(numbers, "3e", "broadcast") == "");
+  CHECK(program(numbers, "4", "g-counter") == "challenge-4");
+  CHECK(program(numbers, "5a", "kafka") == "");
+  CHECK(program({"broadcast", "efficient-broadcast"}, "3e", "broadcast") == "efficient-broadcast");
+}
+
+TEST_CASE("the user may name a part's program, and a part without one is not run") {
+  SuiteRunner eddy;
+  const std::string parts = "--simulate --quick --only 1,2,3a --program ";
+  const Json rows = eddy.rows(parts + "1=" EDDY_BROKEN_NODE ",3=" EDDY_BROKEN_NODE, 2);
+  CHECK(rows[0]["program"] == "broken_node");
+  CHECK(rows[1]["verdict"] == "not run");
+  CHECK(contains(rows[1]["why"], "--program 2=FILE"));
+  CHECK(rows[2]["verdict"] == "valid");
+  for (const char* wrong : {"7=" EDDY_BROKEN_NODE, "1=nothing", EDDY_BROKEN_NODE})
+    CHECK(eddy.run("suite " + parts + wrong) == 254);
+}
+
+TEST_CASE("on a busy machine, a part runs again if it was unavailable, but not if it was wrong") {
+  SuiteRunner eddy;
+  // The first time it stops the bench for a while, and makes the mistake that it is told to.
+  eddy.write("programs/echo.py", R"py(#!/usr/bin/env python3
+import json, os, signal, sys, time
+mark = os.path.join(os.path.dirname(__file__), sys.argv[1])
+is_first_run = not os.path.exists(mark)
+open(mark, "w").close()
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    if body["type"] == "echo":
+        reply["echo"] = body["echo"]
+        if is_first_run:
+            is_first_run = False
+            reply.update({"echo": "nonsense"} if sys.argv[1] == "wrong" else {"type": "error", "code": 13})
+            os.kill(os.getppid(), signal.SIGSTOP)
+            time.sleep(0.2)
+            os.kill(os.getppid(), signal.SIGCONT)
+    print(json.dumps({"src": "n0", "dest": message["src"], "body": reply}), flush=True)
+)py");
+  eddy.write(
+      "table",
+      "a | -w echo --node-count 1 --time-limit 1 --rate 50 --availability total -- unavailable\n"
+      "wrong | -w echo --node-count 1 --time-limit 1 --rate 50 --availability total -- wrong\n"
+      "b | -w g-counter --node-count 1 --time-limit 1\n");
+  const Json rows = eddy.rows("table --bin-dir programs", 1);
+  CHECK(rows[0]["verdict"] == "valid");
+  CHECK(contains(rows[0]["why"], "second run"));
+  CHECK(rows[1]["verdict"] == "invalid");
+  CHECK(rows[2]["verdict"] == "not run");
+}
+
+TEST_CASE("a suite passes Maelstrom its own options, and reads its results") {
+  SuiteRunner eddy;
+  eddy.write("programs/echo", "#!/bin/sh\n");
+  eddy.write("maelstrom/maelstrom", R"(#!/bin/sh
+mkdir -p store/latest
+echo "$@" >store/latest/arguments
+echo '{:net {:valid? true}, :workload {:valid? false}, :valid? false}' >store/latest/results.edn
+cat >store/latest/history.edn <<END
+{:type :invoke, :f :echo, :value "a", :time 1, :process 0, :index 0}
+{:type :ok, :f :echo, :value {:echo "b", :type "echo_ok", :in_reply_to 1}, :time 2, :process 0, :index 1}
+END
+exit 1
+)");
+  const Json rows = eddy.rows("--bin-dir programs --only 1 --quick --maelstrom maelstrom", 1);
+  CHECK(rows[0]["verdict"] == "invalid");
+  const std::string folder = "store/latest/1/store/latest/";
+  CHECK(eddy.text_of(folder + "arguments") ==
+        "test --bin " + (eddy.folder() / "programs/echo").string() +
+            " -w echo --node-count 1 --time-limit 10 --time-limit 5\n");
+  CHECK(contains(eddy.text_of(folder + "report.html"), "data-results"));
+}

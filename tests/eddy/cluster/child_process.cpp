@@ -1,0 +1,126 @@
+#include "tests/eddy/cluster/child_process.hpp"
+
+#include <signal.h>
+#include <sys/ioctl.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <iostream>
+#include <thread>
+
+#include "tests/eddy/cluster/os.hpp"
+
+namespace eddy {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// An exception must not unwind the stack that the child has copied from its parent.
+[[noreturn]] void run_as_child(const std::function<int()>& main) noexcept {
+  end_with_parent();
+  _exit(main());
+}
+
+/// Lets the owner list and change a directory and those below it. Follows no symbolic links.
+void unlock_directories(const fs::path& path) {
+  std::error_code ignored;
+  if (!fs::is_directory(fs::symlink_status(path, ignored))) return;
+  fs::permissions(path, fs::perms::owner_all, ignored);
+  for (fs::directory_iterator it(path, ignored), end; it != end; it.increment(ignored))
+    unlock_directories(it->path());
+}
+
+}  // namespace
+
+void execute(std::vector<std::string> command, Streams streams) {
+  end_with_parent();
+  setpgid(0, 0);
+  signal(SIGPIPE, SIG_DFL);
+  dup2(streams.input, STDIN_FILENO);
+  dup2(streams.output, STDOUT_FILENO);
+  dup2(streams.errors, STDERR_FILENO);
+  std::vector<char*> words;
+  for (std::string& word : command) words.push_back(word.data());
+  words.push_back(nullptr);
+  execv(words[0], words.data());
+  const char* const hint = errno == ENOEXEC ? " (it was built for another machine, or is a script "
+                                              "without a first line such as #!/usr/bin/env python3)"
+                                            : "";
+  dprintf(STDERR_FILENO, "cannot run %s: %s%s\n", words[0], std::strerror(errno), hint);
+  _exit(127);
+}
+
+ChildProcess::ChildProcess(const std::function<int()>& main) {
+  signal(SIGCHLD, SIG_DFL);  // if eddy's parent ignores it, the system discards exit statuses
+  std::cout.flush();         // or both processes would print what is buffered
+  pid_ = fork();
+  if (pid_ < 0) throw_errno("fork");
+  if (pid_ == 0) run_as_child(main);
+}
+
+ChildProcess::ChildProcess(const std::vector<std::string>& command, Streams streams,
+                           const fs::path& directory)
+    : ChildProcess([&] {
+        if (chdir(directory.c_str()) == 0) execute(command, streams);
+        dprintf(streams.errors, "cannot enter %s: %s\n", directory.c_str(), std::strerror(errno));
+        return 127;
+      }) {
+  setpgid(pid_, pid_);  // here, too, as the child may not have run yet
+}
+
+bool ChildProcess::has_exited() const {
+  // WNOWAIT keeps the process id reserved, so that signals cannot reach another process.
+  siginfo_t exited = {};
+  return status_ ||
+         waitid(P_PID, static_cast<id_t>(pid_), &exited, WEXITED | WNOHANG | WNOWAIT) != 0 ||
+         exited.si_pid != 0;
+}
+
+void ChildProcess::send_signal(int signal_number) const {
+  if (status_) return;
+  if (getpgid(pid_) != pid_) kill(pid_, signal_number);
+  kill(-pid_, signal_number);
+}
+
+int ChildProcess::end(Time grace_period) {
+  if (status_) return *status_;
+  const auto deadline = std::chrono::steady_clock::now() + grace_period;
+  for (Time pause = 20us; std::chrono::steady_clock::now() < deadline && !has_exited();
+       pause = std::min<Time>(2 * pause, 10ms))
+    std::this_thread::sleep_for(pause);
+  kill(pid_, SIGKILL);
+  kill(-pid_, SIGKILL);
+  return status_.emplace(wait_for(pid_));
+}
+
+int bytes_in(int fd) {
+  int count = 0;
+  if (fd >= 0) ioctl(fd, FIONREAD, &count);
+  return count;
+}
+
+void read_pending(int fd, std::string& text) {
+  const std::size_t size = text.size() + static_cast<std::size_t>(bytes_in(fd));
+  while (text.size() < size && read_available(fd, text)) continue;
+}
+
+TemporaryDirectory::TemporaryDirectory() {
+  std::string path = fs::canonical(fs::temp_directory_path()) / "eddy-XXXXXX";
+  if (!mkdtemp(path.data())) throw_errno("cannot create the directory " + path);
+  path_ = path;
+}
+
+TemporaryDirectory::~TemporaryDirectory() {
+  std::error_code error;
+  fs::remove_all(path_, error);
+  if (!error) return;
+  unlock_directories(path_);
+  fs::remove_all(path_, error);
+}
+
+}  // namespace eddy

@@ -1,0 +1,144 @@
+#pragma once
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "glomers/message.hpp"
+#include "glomers/random.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+namespace eddy {
+
+/// Exponentially distributed with mean 1. Von Neumann's method only compares numbers; the last
+/// bits of std::log() differ between platforms.
+inline double exponential(glomers::Random& random) {
+  for (double whole = 0;; ++whole) {
+    const double first = random.uniform();
+    double last = first;
+    bool odd = true;
+    for (double next = random.uniform(); next < last; next = random.uniform()) {
+      last = next;
+      odd = !odd;
+    }
+    if (odd) return whole + first;
+  }
+}
+
+using glomers::Message;
+using glomers::Random;
+
+/// A random delay: of a message on its way, or of a process that wakes up late.
+struct Latency {
+  /// The mean itself, anything from 0 to twice the mean, or an exponential distribution.
+  enum class Distribution { constant, uniform, exponential };
+
+  Time mean{0};
+  Distribution distribution = Distribution::constant;
+
+  Time draw(Random& random) const;
+};
+
+/// A time from `low` to `high` that is as likely to be within any power of two as within another.
+Time log_uniform(Time low, Time high, Random& random);
+
+/// How long the network holds back a message.
+struct Hold {
+  Time duration{0};  ///< 0: not at all
+  /// After that, the message waits until its receiver sends something to its sender, so that it
+  /// arrives when a reply to that is expected.
+  bool awaits_request = false;
+};
+
+/// Current faults of the network, which the nemesis sets. Messages from and to clients are never
+/// affected.
+struct LinkFaults {
+  using Link = std::pair<std::string, std::string>;  ///< from, to
+
+  // Between nodes (`cut` also with services, if it names them).
+  std::multiset<Link> cut;  ///< these lose every message; one entry for each fault that cuts them
+  double duplicate = 0;     ///< probability that a message arrives twice
+  double hold = 0;          ///< probability that a message is held back for up to a few seconds
+
+  // Between nodes, and between nodes and services.
+  double loss = 0;            ///< probability that a message is lost
+  double reorder = 0;         ///< probability that a message takes up to max_extra_delay longer
+  std::set<Link> slow_links;  ///< these take slow_factor times as long, and at least min_slow
+  std::set<std::string> slow_nodes;  ///< so do all links from and to these
+
+  // Between nodes and services.
+  bool slow_services = false;      ///< each message takes up to max_extra_delay longer
+  bool refusing_services = false;  ///< services reply with temporarily-unavailable
+  double service_loss = 0;         ///< probability that a message is lost
+
+  static constexpr Time max_extra_delay = 1s;
+  static constexpr int slow_factor = 10;
+  static constexpr Time min_slow = 20ms;
+
+  void add_cut(const std::set<Link>& links) { cut.insert(links.begin(), links.end()); }
+  void remove_cut(const std::set<Link>& links) {
+    for (const Link& link : links) cut.erase(cut.find(link));
+  }
+};
+
+/// The decisions that a run leaves open: what happens to each message, and what happens between two
+/// steps of a node. RandomChoices makes them at random; the explorer tries them one by one.
+class Choices {
+ public:
+  /// What happens to a message that its receiver is ready to handle.
+  enum class Action {
+    deliver,
+    drop,
+    duplicate,
+    hold  ///< until Network::release()
+  };
+
+  virtual ~Choices() = default;
+
+  // Called for each message that is sent, except for those from and to clients.
+  virtual bool is_lost(const LinkFaults& faults, bool between_nodes) = 0;
+  virtual bool is_duplicated(const LinkFaults& faults) = 0;
+  virtual Time latency(const LinkFaults& faults, const Message& message, bool between_nodes) = 0;
+
+  /// Called for each copy of a message between nodes.
+  virtual Hold hold(const LinkFaults&) { return {}; }
+
+  /// How long the receiver takes to accept the message. `sleeps` if the receiver had to wait.
+  virtual Time handover(const Message& message, bool sleeps) = 0;
+
+  virtual Action before_delivery(const Message&, bool /*involves_client*/) {
+    return Action::deliver;
+  }
+  virtual void after_delivery(const Message&) {}
+
+  /// Called when a node's timers are due. They do not run if it returns false.
+  virtual bool before_timers(const std::string& /*node*/) { return true; }
+  virtual void after_timers(const std::string& /*node*/) {}
+};
+
+class RandomChoices : public Choices {
+ public:
+  RandomChoices(Random random, Latency latency, Time max_handover, Latency lateness)
+      : random_(random), latency_(latency), max_handover_(max_handover), lateness_(lateness) {}
+
+  void set_latency(Latency latency) { latency_ = latency; }
+
+  bool is_lost(const LinkFaults& faults, bool between_nodes) override {
+    return random_.chance(between_nodes ? faults.loss : std::max(faults.loss, faults.service_loss));
+  }
+  bool is_duplicated(const LinkFaults& faults) override { return random_.chance(faults.duplicate); }
+  Time latency(const LinkFaults& faults, const Message& message, bool between_nodes) override;
+  Hold hold(const LinkFaults& faults) override;
+  Time handover(const Message&, bool sleeps) override {
+    const Time needed = random_.between(Time(0), max_handover_);
+    return needed + (sleeps ? lateness_.draw(random_) : Time(0));
+  }
+
+ private:
+  Random random_;
+  Latency latency_;
+  Time max_handover_;
+  Latency lateness_;
+};
+
+}  // namespace eddy

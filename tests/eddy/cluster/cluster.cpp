@@ -1,0 +1,287 @@
+#include "tests/eddy/cluster/cluster.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace eddy {
+namespace {
+
+/// The client that sends `init`. The workload's clients are c1, c2, ...
+const std::string bench_client = "c0";
+
+/// Under Maelstrom, too, the client that sends `init` takes a moment to leave after the reply.
+constexpr Time init_client_leaves_after = 20ms;
+
+constexpr const char* one_init_ok =
+    "Remove the `init_ok` from your own handler of `init`, as the library sends one";
+
+/// The maximum number of messages that may be queued for one receiver.
+constexpr std::size_t max_waiting = 250'000;
+
+/// A much shorter queue is a flood, too, if one message makes up a large part of what joins it.
+constexpr std::size_t suspicious_waiting = 10'000;
+constexpr std::size_t max_repeats = 500;
+constexpr std::size_t max_flood_sample = 5000;
+
+}  // namespace
+
+Cluster::Cluster(Scheduler& scheduler, Network& network, std::vector<std::string> ids,
+                 const MakeHost& make_host)
+    : scheduler_(scheduler), network_(network), ids_(std::move(ids)) {
+  network_.add(bench_client, Network::Role::client,
+               [this](const Message& reply) { handle_init_reply(reply); });
+  for (const std::string& id : ids_) {
+    Member& member = members_[id];
+    network_.add(id, Network::Role::node,
+                 [this, &member](const Message& message) { handle_input(member, message); });
+    network_.set_status(id, Network::Status::dead);
+    member.host =
+        make_host(id, [this, id](Message message) { handle_output(id, std::move(message)); });
+  }
+}
+
+void Cluster::start(std::function<void()> on_ready) {
+  on_ready_ = std::move(on_ready);
+  for (const std::string& id : ids_) start_node(id);
+}
+
+void Cluster::kill(const std::string& id) {
+  Member& member = members_.at(id);
+  if (member.state == State::dead) return;
+  member.host->kill();
+  member.state = State::dead;
+  network_.set_status(id, Network::Status::dead);
+  member.waiting.clear();
+  scheduler_.cancel(member.init_timeout);
+}
+
+void Cluster::crash(const std::string& id) {
+  kill(id);
+  members_.at(id).has_crashed = true;
+  network_.set_status(id, Network::Status::crashed);
+}
+
+void Cluster::restart(const std::string& id) {
+  if (members_.at(id).state == State::dead && !has_crashed(id)) start_node(id);
+}
+
+void Cluster::start_node(const std::string& id) {
+  Member& member = members_.at(id);
+  member.host->start();
+  member.state = State::starting;
+  member.silenced = false;
+  member.wrong_reply.clear();
+  network_.set_status(id, Network::Status::up);
+  set_init_timeout(id);
+  network_.send(
+      {bench_client, id, {{"type", "init"}, {"msg_id", 1}, {"node_id", id}, {"node_ids", ids_}}});
+}
+
+void Cluster::set_init_timeout(const std::string& id) {
+  scheduler_.cancel(members_.at(id).init_timeout);
+  members_.at(id).init_timeout = scheduler_.after(10s, [this, id] { fail_init(id); });
+}
+
+void Cluster::pause(const std::string& id) {
+  if (members_.at(id).state == State::dead) return;
+  members_.at(id).host->pause();
+  // `init` must not be lost.
+  if (members_.at(id).state != State::starting) network_.set_status(id, Network::Status::paused);
+  scheduler_.cancel(members_.at(id).init_timeout);
+}
+
+void Cluster::resume(const std::string& id) {
+  if (members_.at(id).state == State::dead) return;
+  network_.set_status(id, Network::Status::up);
+  members_.at(id).host->resume();
+  if (members_.at(id).awaits_init_ok()) set_init_timeout(id);
+}
+
+std::vector<std::string> Cluster::survivors() const {
+  std::vector<std::string> alive = ids_;
+  std::erase_if(alive, [this](const std::string& id) { return has_crashed(id); });
+  return alive;
+}
+
+bool Cluster::all_are_up() const {
+  return std::ranges::all_of(members_, [](const auto& member) {
+    return member.second.state == State::replied || member.second.state == State::up ||
+           member.second.has_crashed;
+  });
+}
+
+std::vector<std::string> Cluster::notes() const {
+  std::vector<std::string> notes;
+  std::set<std::string> known = {""};  // nodes run the same program, so one stands for all
+  for (const auto& [id, member] : members_)
+    if (const std::string note = member.host->note(); known.insert(note).second)
+      notes.push_back(fmt::format("{} {}", id, note));
+  for (const auto& [id, member] : members_)
+    if (member.sent_init_ok_twice)
+      notes.push_back(
+          fmt::format("{} replied to `init` twice. Maelstrom would soon ignore such a node. {}", id,
+                      one_init_ok));
+  return notes;
+}
+
+void Cluster::handle_input(Member& member, const Message& message) {
+  const bool is_init = message.src == bench_client;
+  // After two quick restarts, the `init` of the process that was killed may arrive as well.
+  if (is_init && member.state != State::starting) return;
+  if (!is_init && (member.state == State::starting || member.state == State::replied))
+    return member.waiting.push_back(message);
+  member.host->deliver(message);
+  if (!is_init || member.state != State::starting) return;  // a simulated node has replied already
+  member.state = State::initializing;
+  deliver_waiting(member);  // the node may need replies from others before it can reply
+}
+
+void Cluster::handle_output(const std::string& id, Message message) {
+  Member& member = members_.at(id);
+  if (member.silenced || silences(id, message)) return;
+  if (!member.awaits_init_ok() && message.dest == bench_client) {
+    member.sent_init_ok_twice = true;
+    return;
+  }
+  if (message.dest == bench_client) {
+    const Json* const in_reply_to = find_ptr(message.body, "in_reply_to");
+    if (in_reply_to && is_integer(*in_reply_to) && *in_reply_to == 1) {
+      member.state = State::replied;
+      member.initialized = scheduler_.now();
+      scheduler_.cancel(member.init_timeout);
+    } else {
+      member.wrong_reply = json_text(message);
+    }
+  }
+  for (const std::string& name : {message.src, message.dest})
+    if (!network_.knows(name))
+      fail("unknown-destination", id,
+           fmt::format("sent a message {} nobody: there is no '{}' in the network{}",
+                       name == message.src ? "in the name of" : "to", name, maelstrom_goes_on),
+           json_text(message));
+  if (message.src != id) {
+    SpoofedSenders& spoofed = violations_.spoofed_senders[id];
+    if (spoofed.count++ == 0) {
+      spoofed.first = message;
+      spoofed.time = scheduler_.now();
+    }
+  }
+  check_for_flood(id, message);
+  network_.send(std::move(message));
+}
+
+void Cluster::check_for_flood(const std::string& id, const Message& message) {
+  const std::string& dest = message.dest;
+  std::size_t waiting = network_.waiting_for(dest);
+  if (waiting > max_waiting)
+    fail("flood", id,
+         fmt::format(
+             "sends messages without a pause, faster than they can be delivered: {} wait for {}",
+             waiting, dest),
+         json_text(message));
+  if (const auto receiver = members_.find(dest); receiver != members_.end())
+    waiting += receiver->second.host->unread_messages();
+  if (waiting < suspicious_waiting) return;
+  Json body = message.body;
+  if (body.is_object()) body.erase("msg_id");
+  if (++flood_sample_[dest + json_text(body)] == max_repeats)
+    fail("flood", id,
+         fmt::format("floods the network: {} messages wait for {}, and it has just been sent the "
+                     "same `{}` {} times\n"
+                     "  (pass a message on only the first time, and pause before you retry)",
+                     waiting, dest, abbreviate(std::string(type_of(body))), max_repeats),
+         json_text(message));
+  if (++flood_sample_size_ < max_flood_sample) return;
+  flood_sample_.clear();
+  flood_sample_size_ = 0;
+}
+
+/// Returns whether the node's output is ignored from now on.
+bool Cluster::silences(const std::string& id, const Message& message) {
+  Member& member = members_.at(id);
+  const Time now = scheduler_.now();
+  const auto silence = [&](const std::string& mistake, const std::string& advice) {
+    violations_.silenced.push_back(
+        {id, now,
+         fmt::format("{}, so it was ignored from then on, as in Maelstrom. {}", mistake, advice)});
+    return member.silenced = true;
+  };
+  const bool is_empty_line = message.src.empty() && message.dest.empty();
+  if (is_empty_line && member.awaits_init_ok())
+    fail("empty-line", id,
+         "printed an empty line before it replied to `init`" + std::string(maelstrom_goes_on), "");
+  if (is_empty_line)
+    return silence("printed an empty line", "End each message with one newline, not two");
+  if (message.dest == bench_client && !member.awaits_init_ok() &&
+      now - member.initialized > init_client_leaves_after)
+    return silence("replied to `init` a second time", one_init_ok);
+  for (const std::string& name : {message.src, message.dest}) {
+    const auto left_at = network_.removed_at(name);
+    if (!left_at) continue;
+    const Time late = now - *left_at;
+    if (name == message.dest && late < network_.last_latency_of(name)) {
+      ++violations_.delayed_replies;
+      return false;
+    }
+    const char* const advice =
+        *left_at < member.initialized
+            ? "The request had waited while the node was dead. Ignore a client's request if its "
+              "top-level `id` is lower than that of `init`: "
+            : "Reply to each request within 5 s, or not at all: ";
+    return silence(fmt::format("{} {} {:.1f} ms after that client had given up",
+                               name == message.src ? "sent a message in the name of" : "replied to",
+                               name, glomers::to_ms(late)),
+                   advice + abbreviate(json_text(message)));
+  }
+  return false;
+}
+
+void Cluster::handle_init_reply(const Message& reply) {
+  const auto entry = members_.find(reply.src);
+  if (entry == members_.end() || entry->second.state != State::replied) return;
+  if (type_of(reply.body) != "init_ok")
+    fail("no-init-ok", reply.src, "did not reply to init with init_ok", json_text(reply));
+  entry->second.state = State::up;
+  deliver_waiting(entry->second);
+  network_.deliver_backlog(entry->first);
+  const auto is_up = [](const auto& member) { return member.second.state == State::up; };
+  if (on_ready_ && std::ranges::all_of(members_, is_up)) std::exchange(on_ready_, nullptr)();
+}
+
+void Cluster::deliver_waiting(Member& member) {
+  for (const Message& message : std::exchange(member.waiting, {})) member.host->deliver(message);
+}
+
+void Cluster::fail_init(const std::string& id) {
+  const Member& member = members_.at(id);
+  const std::string unfinished = member.host->unfinished_line();
+  if (!unfinished.empty())
+    fail("init-unfinished", id,
+         "did not reply to init within 10 s; it wrote a line without a newline\n"
+         "  (end each message with a newline, and flush the output)",
+         unfinished);
+  if (!member.wrong_reply.empty())
+    fail("init-unanswered", id,
+         fmt::format("did not reply to init within 10 s; what it sent to {} is no reply: "
+                     "in_reply_to must be 1",
+                     bench_client),
+         member.wrong_reply);
+  if (!member.host->has_read_all())
+    fail("init-unread", id,
+         "did not reply to init within 10 s; it has not even read it from its standard input\n"
+         "  (is it still starting? if the machine is busy, try again, or fewer nodes)",
+         "");
+  fail("init-unanswered", id,
+       "did not reply to init within 10 s; it has read it, but printed no reply\n"
+       "  (does it flush its output after each line?)",
+       "");
+}
+
+void Cluster::fail(const char* kind, const std::string& id, const std::string& cause,
+                   const std::string& line) {
+  throw NodeFailure(kind, id, cause, line, host(id).last_log_lines());
+}
+
+}  // namespace eddy

@@ -1,0 +1,112 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/network.hpp"
+#include "tests/eddy/cluster/node_host.hpp"
+
+namespace eddy {
+
+/// Why a node's output is ignored from then on, as in Maelstrom: most often it replied to a client
+/// that had left.
+struct Silenced {
+  std::string node;
+  Time time;           ///< by the scheduler's clock
+  std::string reason;  ///< sentences, to follow the node's name
+};
+
+/// Messages that a node has sent with the `src` of another one or a client, which Maelstrom allows.
+struct SpoofedSenders {
+  std::size_t count = 0;
+  Message first;
+  Time time{0};  ///< when the first one was sent
+};
+
+/// Violations of the protocol that do not end a test.
+struct Violations {
+  std::vector<Silenced> silenced;
+  std::size_t delayed_replies = 0;  ///< late only because the network had delayed the requests
+  std::map<std::string, SpoofedSenders> spoofed_senders;  ///< by the node that sent them
+};
+
+/// The nodes under test. Starts them, sends `init`, and connects them to the network. Throws
+/// NodeFailure from callbacks if one breaks the rules.
+class Cluster {
+ public:
+  Cluster(Scheduler& scheduler, Network& network, std::vector<std::string> ids,
+          const MakeHost& make_host);
+
+  /// Starts all nodes, and calls back when all have replied to `init`.
+  void start(std::function<void()> on_ready);
+
+  void kill(const std::string& id);
+  /// Kills a node for good.
+  void crash(const std::string& id);
+  /// Starts a dead node again. Does nothing if it is alive or has crashed.
+  void restart(const std::string& id);
+  void pause(const std::string& id);
+  void resume(const std::string& id);
+
+  NodeHost& host(const std::string& id) const { return *members_.at(id).host; }
+  const std::vector<std::string>& ids() const { return ids_; }
+  bool has_crashed(const std::string& id) const { return members_.at(id).has_crashed; }
+  /// The nodes that have not crashed.
+  std::vector<std::string> survivors() const;
+  /// Whether all survivors are alive and have replied to `init`.
+  bool all_are_up() const;
+  const Violations& violations() const { return violations_; }
+  /// What the user should know about the nodes' output.
+  std::vector<std::string> notes() const;
+
+ private:
+  enum class State {
+    dead,
+    starting,      ///< has not received `init`
+    initializing,  ///< has received it
+    replied,       ///< has replied to it, and the reply is on its way
+    up
+  };
+
+  struct Member {
+    std::unique_ptr<NodeHost> host;
+    State state = State::dead;
+    bool has_crashed = false;      ///< it stays dead
+    bool silenced = false;         ///< its output is ignored
+    std::vector<Message> waiting;  ///< for the node, until it can handle them
+    std::string wrong_reply;       ///< the last line to eddy that was no reply to `init`
+    Time initialized{0};           ///< when it replied to `init`
+    bool sent_init_ok_twice = false;
+    TimerId init_timeout = {};
+
+    bool awaits_init_ok() const { return state == State::starting || state == State::initializing; }
+  };
+
+  void start_node(const std::string& id);
+  void set_init_timeout(const std::string& id);
+  void handle_input(Member& member, const Message& message);
+  void handle_output(const std::string& id, Message message);
+  void check_for_flood(const std::string& id, const Message& message);
+  void handle_init_reply(const Message& reply);
+  bool silences(const std::string& id, const Message& message);
+  void deliver_waiting(Member& member);
+  [[noreturn]] void fail_init(const std::string& id);
+  [[noreturn]] void fail(const char* kind, const std::string& id, const std::string& cause,
+                         const std::string& line);
+
+  Scheduler& scheduler_;
+  Network& network_;
+  std::vector<std::string> ids_;
+  std::map<std::string, Member> members_;
+  Violations violations_;
+  /// Counts the latest messages to long queues, by receiver and body.
+  std::map<std::string, std::size_t> flood_sample_;
+  std::size_t flood_sample_size_ = 0;
+  std::function<void()> on_ready_;
+};
+
+}  // namespace eddy

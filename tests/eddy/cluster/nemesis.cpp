@@ -1,0 +1,295 @@
+#include "tests/eddy/cluster/nemesis.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
+
+namespace eddy {
+namespace {
+
+std::size_t majority(std::size_t count) {
+  return count / 2 + 1;
+}
+
+Nodes shuffled(Nodes nodes, Random& random) {
+  random.shuffle(nodes);
+  return nodes;
+}
+
+/// Cuts all links between a number of random nodes and the others.
+Cut isolate(const Nodes& nodes, std::size_t size, Random& random) {
+  const Nodes order = shuffled(nodes, random);
+  Cut cut;
+  for (std::size_t i = 0; i < size; ++i)
+    for (std::size_t j = size; j < order.size(); ++j) {
+      cut.insert({order[i], order[j]});
+      cut.insert({order[j], order[i]});
+    }
+  return cut;
+}
+
+/// Each node receives from a majority of its neighbours in a ring, with itself in the middle.
+Cut ring_of_majorities(const Nodes& nodes, Random& random) {
+  const Nodes ring = shuffled(nodes, random);
+  const std::size_t count = ring.size();
+  Cut cut;
+  for (std::size_t first = 0; first < count; ++first) {  // of the majority
+    const std::string& middle = ring[(first + majority(count) / 2) % count];
+    for (std::size_t i = majority(count); i < count; ++i)
+      cut.insert({ring[(first + i) % count], middle});
+  }
+  return cut;
+}
+
+/// The victim, followed by the other nodes in random order.
+Nodes victim_first(const Nodes& nodes, const std::string& victim, Random& random) {
+  Nodes order = shuffled(nodes, random);
+  std::iter_swap(order.begin(), std::ranges::find(order, victim));
+  return order;
+}
+
+/// Cuts the victim off: alone, with a minority, or from only some of the others.
+Partition partition_around(const Nodes& order, Random& random) {
+  const std::size_t count = order.size();
+  const auto shape = count < 3 ? 0 : random.below(3);
+  const std::size_t inside = shape == 1 ? count / 2 : 1;
+  const std::size_t first_outside = shape == 2 ? 2 + random.below(count - 2) : inside;
+  Cut cut;
+  for (std::size_t i = 0; i < inside; ++i)
+    for (std::size_t j = first_outside; j < count; ++j) {
+      cut.insert({order[i], order[j]});
+      cut.insert({order[j], order[i]});
+    }
+  return {shape == 2 ? "bridge" : inside > 1 ? "majority" : "one", cut};
+}
+
+/// Cuts the links from the first node, those to it, or a single one.
+Partition one_way_around(const Nodes& order, Random& random) {
+  if (order.size() < 2) return {"none", {}};
+  const std::string& node = order[0];
+  const auto kind = random.below(3);
+  if (kind == 0) return {"link", {{node, order[1]}}};
+  Cut cut;
+  for (std::size_t i = 1; i < order.size(); ++i)
+    cut.insert(kind == 1 ? LinkFaults::Link(node, order[i]) : LinkFaults::Link(order[i], node));
+  return {kind == 1 ? "mute" : "deaf", cut};
+}
+
+// How each fault begins and ends. -----------------------------------------------------------------
+
+/// Two faults may cut the same link; each ends only its own cuts.
+template <auto draw, auto draw_around>
+Fault cut_links(const FaultTarget& target, Random& random) {
+  const Nodes& nodes = target.cluster.ids();
+  const Partition partition = target.victim.empty()
+                                  ? draw(nodes, random)
+                                  : draw_around(victim_first(nodes, target.victim, random), random);
+  target.network.faults().add_cut(partition.cut);
+  return {{{"shape", partition.shape}, {"cut", partition.cut}},
+          [=] { target.network.faults().remove_cut(partition.cut); }};
+}
+
+Fault stall_links(const FaultTarget& target, Random& random) {
+  const Nodes& nodes = target.cluster.ids();
+  const Nodes order =
+      target.victim.empty() ? shuffled(nodes, random) : victim_first(nodes, target.victim, random);
+  const Partition partition =
+      random.below(4) == 0 ? one_way_around(order, random) : partition_around(order, random);
+  target.network.stall(partition.cut);
+  return {{{"shape", partition.shape}, {"cut", partition.cut}},
+          [=] { target.network.end_stall(); }};
+}
+
+/// Sets a field of LinkFaults until the fault ends.
+template <class T>
+Fault set_until_healed(T& field, T setting, const Json& value) {
+  field = std::move(setting);
+  return {value, [&field] { field = T(); }};
+}
+
+Fault lose_messages(const FaultTarget& target, Random&) {
+  return set_until_healed(target.network.faults().loss, target.p_loss, target.p_loss);
+}
+
+Fault duplicate_messages(const FaultTarget& target, Random&) {
+  return set_until_healed(target.network.faults().duplicate, target.p_duplicate,
+                          target.p_duplicate);
+}
+
+Fault reorder_messages(const FaultTarget& target, Random&) {
+  constexpr double probability = 0.1;
+  return set_until_healed(target.network.faults().reorder, probability, probability);
+}
+
+Fault hold_messages(const FaultTarget& target, Random& random) {
+  constexpr double probabilities[] = {0.1, 0.3, 0.6};
+  const double probability = probabilities[random.below(std::size(probabilities))];
+  return set_until_healed(target.network.faults().hold, probability, probability);
+}
+
+/// One link, or all links of a node.
+Fault slow_down(const FaultTarget& target, Random& random) {
+  const Nodes& nodes = target.cluster.ids();
+  const std::string& from = nodes[random.below(nodes.size())];
+  const std::string& to = nodes[random.below(nodes.size())];
+  if (from == to) return set_until_healed(target.network.faults().slow_nodes, {from}, from);
+  return set_until_healed(target.network.faults().slow_links, {{from, to}}, {from, to});
+}
+
+/// All services at once, as most nodes use only one of them.
+Fault disturb_services(const FaultTarget& target, Random& random) {
+  LinkFaults& faults = target.network.faults();
+  const auto how = random.below(3);
+  if (how == 0) return set_until_healed(faults.slow_services, true, "slow");
+  if (how == 1) return set_until_healed(faults.refusing_services, true, "refusing");
+  return set_until_healed(faults.service_loss, 0.5, "losing");
+}
+
+template <auto stop, auto start>
+Fault stop_nodes(const FaultTarget& target, Random& random) {
+  const Nodes nodes = !target.victim.empty() ? Nodes{target.victim}
+                                             : draw_targets(target.cluster.survivors(), random);
+  for (const std::string& node : nodes) std::invoke(stop, target.cluster, node);
+  return {nodes, [=] {
+            for (const std::string& node : nodes) std::invoke(start, target.cluster, node);
+          }};
+}
+
+constexpr auto pause_nodes = stop_nodes<&Cluster::pause, &Cluster::resume>;
+constexpr auto kill_nodes = stop_nodes<&Cluster::kill, &Cluster::restart>;
+
+Fault crash_node(const FaultTarget& target, Random& random) {
+  const std::string node = shuffled(target.cluster.survivors(), random).front();
+  target.cluster.crash(node);
+  return {Json::array({node}), nullptr};
+}
+
+Fault cut_power(const FaultTarget& target, Random& random) {
+  const Fault kill = kill_nodes(target, random);
+  Json changed_files = Json::object();
+  for (const Json& node : kill.value)
+    changed_files[node] = target.cluster.host(node).lose_unsynced();
+  return {changed_files, kill.heal};
+}
+
+/// Lets each clock run up to a tenth too fast or too slow.
+Fault skew_clocks(const FaultTarget& target, Random& random) {
+  Cluster& cluster = target.cluster;
+  Json rates = Json::object();
+  for (const std::string& node : cluster.ids()) {
+    rates[node] = 1 + 0.1 * (2 * random.uniform() - 1);
+    cluster.host(node).set_clock_rate(rates[node]);
+  }
+  return {rates, [&cluster] {
+            for (const std::string& node : cluster.ids()) cluster.host(node).set_clock_rate(1);
+          }};
+}
+
+}  // namespace
+
+Fault inject(const FaultKind& kind, const FaultTarget& target, Random& random) {
+  static const std::map<std::string, Fault (*)(const FaultTarget&, Random&)> injectors = {
+      {"partition", cut_links<draw_partition, partition_around>},
+      {"one-way", cut_links<draw_one_way, one_way_around>},
+      {"stall", stall_links},
+      {"loss", lose_messages},
+      {"duplicate", duplicate_messages},
+      {"reorder", reorder_messages},
+      {"hold", hold_messages},
+      {"slow", slow_down},
+      {"services", disturb_services},
+      {"pause", pause_nodes},
+      {"kill", kill_nodes},
+      {"skew", skew_clocks},
+      {"power-failure", cut_power},
+      {"crash-stop", crash_node}};
+  return injectors.at(kind.name)(target, random);
+}
+
+Partition draw_partition(const Nodes& nodes, Random& random) {
+  switch (random.below(4)) {
+    case 0:
+      return {"one", isolate(nodes, 1, random)};
+    case 1:
+      return {"majority", isolate(nodes, nodes.size() / 2, random)};
+    case 2:
+      return {"minority-third", isolate(nodes, (nodes.size() - 1) / 3, random)};
+    default:
+      return {"majorities-ring", ring_of_majorities(nodes, random)};
+  }
+}
+
+Partition draw_one_way(const Nodes& nodes, Random& random) {
+  return one_way_around(shuffled(nodes, random), random);
+}
+
+Nodes draw_targets(Nodes nodes, Random& random) {
+  random.shuffle(nodes);
+  const std::size_t counts[] = {1, majority(nodes.size()) - 1, majority(nodes.size()),
+                                nodes.size()};
+  nodes.resize(counts[random.below(std::size(counts))]);
+  return nodes;
+}
+
+std::size_t max_crashes(std::size_t node_count) {
+  return node_count == 2 ? 1 : (node_count - 1) / 2;
+}
+
+void Nemesis::start(const std::vector<std::string>& faults) {
+  for (const std::string& name : faults) {
+    const FaultKind& kind = fault_kind(name);
+    std::size_t count =
+        kind.has(FaultKind::permanent) ? max_crashes(target_.cluster.ids().size()) : 1;
+    if (count > 1) count = 1 + random_.below(count);
+    while (count-- > 0) faults_.push_back({kind});
+  }
+  for (ScheduledFault& scheduled : faults_) {
+    // A third of the crashes wait for the end of the load, when no later write repairs the damage.
+    if (!scheduled.kind.has(FaultKind::permanent))
+      schedule(scheduled, Time(0));
+    else if (random_.chance(2.0 / 3))
+      scheduled.timer = scheduler_.after(random_.between(Time(0), 4 * interval_),
+                                         [this, &scheduled] { strike(scheduled); });
+  }
+}
+
+void Nemesis::suspend() {
+  for (ScheduledFault& scheduled : faults_) {
+    scheduler_.cancel(scheduled.timer);
+    if (scheduled.kind.has(FaultKind::permanent)) strike(scheduled);
+  }
+}
+
+void Nemesis::stop() {
+  suspend();
+  for (ScheduledFault& scheduled : faults_)
+    if (scheduled.heal) toggle(scheduled);
+}
+
+void Nemesis::schedule(ScheduledFault& scheduled, Time delay) {
+  scheduled.timer = scheduler_.after(delay, [this, &scheduled] {
+    toggle(scheduled);
+    schedule(scheduled, random_.between(Time(0), 2 * interval_));
+  });
+}
+
+void Nemesis::strike(ScheduledFault& scheduled) {
+  if (std::exchange(scheduled.has_struck, true)) return;
+  record_(scheduled.kind.begin_f, inject(scheduled.kind, target_, random_).value);
+}
+
+void Nemesis::toggle(ScheduledFault& scheduled) {
+  if (scheduled.heal) {
+    std::exchange(scheduled.heal, nullptr)();
+    return record_(scheduled.kind.end_f, nullptr);
+  }
+  // As in Maelstrom. On a busy machine an interpreter might otherwise never finish starting. And a
+  // node that one fault has killed must not be started at the end of the other one.
+  if (scheduled.kind.has(FaultKind::kills) && !target_.cluster.all_are_up()) return;
+  const Fault fault = inject(scheduled.kind, target_, random_);
+  scheduled.heal = fault.heal;
+  record_(scheduled.kind.begin_f, fault.value);
+}
+
+}  // namespace eddy

@@ -1,0 +1,96 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "tests/eddy/check/faults.hpp"
+#include "tests/eddy/cluster/cluster.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/network.hpp"
+
+namespace eddy {
+
+/// What faults act on.
+struct FaultTarget {
+  Network& network;
+  Cluster& cluster;
+  double p_loss;            ///< loss: the probability that a message is lost
+  double p_duplicate;       ///< duplicate: the probability that a message arrives twice
+  std::string victim = {};  ///< the node to aim at; if empty, the fault draws its nodes
+};
+
+/// A fault that has begun.
+struct Fault {
+  Json value;  ///< what it does, for the history
+  std::function<void()> heal;
+};
+
+/// Begins a fault of this kind.
+Fault inject(const FaultKind& kind, const FaultTarget& target, Random& random);
+
+using Nodes = std::vector<std::string>;
+
+struct Partition {
+  std::string shape;  ///< a name for the history
+  Cut cut;
+};
+
+/// Draws one of Maelstrom's partitions (jepsen.nemesis.combined): "one" random node and the rest;
+/// two halves, "majority"; "minority-third", less than a third and the rest, which needs four
+/// nodes; or "majorities-ring", in which each node receives messages from a different majority.
+Partition draw_partition(const Nodes& nodes, Random& random);
+
+/// Cuts links in one direction only: those from a random node, those to it, or a single one.
+Partition draw_one_way(const Nodes& nodes, Random& random);
+
+/// Draws the nodes to kill or pause: as in Maelstrom one, a minority, a majority, or all.
+Nodes draw_targets(Nodes nodes, Random& random);
+
+/// How many nodes crash-stop takes at most: a minority, or one of two.
+std::size_t max_crashes(std::size_t node_count);
+
+/// Begins and ends each fault in turn, at random intervals and independently of the others. A
+/// permanent fault strikes up to max_crashes() times: at random times, or when the load ends.
+class Nemesis {
+ public:
+  /// Called for each beginning and end.
+  using Record = std::function<void(const std::string& f, const Json& value)>;
+
+  /// The pauses are random, between 0 and twice the interval.
+  Nemesis(Scheduler& scheduler, Random random, Time interval, const FaultTarget& target,
+          Record record)
+      : scheduler_(scheduler),
+        random_(random),
+        interval_(interval),
+        target_(target),
+        record_(std::move(record)) {}
+
+  void start(const std::vector<std::string>& faults);
+  /// Injects the permanent faults that are left, and then begins and ends no more until stop().
+  void suspend();
+  /// Ends all faults that are not permanent.
+  void stop();
+
+ private:
+  struct ScheduledFault {
+    const FaultKind& kind;
+    std::function<void()> heal = nullptr;  ///< null while the fault is off
+    TimerId timer = {};
+    bool has_struck = false;  ///< only for a permanent fault
+  };
+
+  void schedule(ScheduledFault& scheduled, Time delay);
+  void strike(ScheduledFault& scheduled);
+  void toggle(ScheduledFault& scheduled);
+
+  Scheduler& scheduler_;
+  Random random_;
+  Time interval_;
+  FaultTarget target_;
+  std::vector<ScheduledFault> faults_;
+  Record record_;
+};
+
+}  // namespace eddy

@@ -1,0 +1,232 @@
+#include "tests/eddy/cluster/network.hpp"
+
+#include <algorithm>
+
+namespace eddy {
+
+Time Latency::draw(Random& random) const {
+  if (distribution == Distribution::uniform) return random.between(Time(0), 2 * mean);
+  if (distribution == Distribution::constant) return mean;
+  return Time(static_cast<Time::rep>(exponential(random) * static_cast<double>(mean.count())));
+}
+
+Time log_uniform(Time low, Time high, Random& random) {
+  low = std::max(low, Time(1));
+  std::uint64_t doublings = 1;
+  while (low * (std::int64_t{1} << doublings) < high) ++doublings;
+  const Time from = low * (std::int64_t{1} << random.below(doublings));
+  return random.between(from, std::min(2 * from, high));
+}
+
+Hold RandomChoices::hold(const LinkFaults& faults) {
+  if (faults.hold == 0 || !random_.chance(faults.hold)) return {};
+  return {log_uniform(32ms, 4s, random_), random_.chance(0.5)};
+}
+
+Time RandomChoices::latency(const LinkFaults& faults, const Message& message, bool between_nodes) {
+  const std::string& from = message.src;
+  const std::string& to = message.dest;
+  Time latency = latency_.draw(random_);
+  if (faults.slow_nodes.contains(from) || faults.slow_nodes.contains(to) ||
+      faults.slow_links.contains({from, to}))
+    latency = std::max(LinkFaults::slow_factor * latency, LinkFaults::min_slow);
+  if (faults.slow_services && !between_nodes)
+    latency += random_.between(Time(0), LinkFaults::max_extra_delay);
+  if (random_.chance(faults.reorder))
+    latency += random_.between(Time(0), LinkFaults::max_extra_delay);
+  return latency;
+}
+
+double Traffic::messages_per_operation() const {
+  return operations == 0 ? 0 : static_cast<double>(servers.sent) / static_cast<double>(operations);
+}
+
+double Traffic::bytes_per_operation() const {
+  return operations == 0 ? 0 : static_cast<double>(server_bytes) / static_cast<double>(operations);
+}
+
+Json Traffic::to_json() const {
+  const auto counts_json = [](const Counts& counts) -> Json {
+    return {
+        {"send-count", counts.sent}, {"recv-count", counts.received}, {"msg-count", counts.sent}};
+  };
+  const Counts all = {clients.sent + servers.sent, clients.received + servers.received};
+  Json json = {{"all", counts_json(all)},
+               {"clients", counts_json(clients)},
+               {"servers", counts_json(servers)},
+               {"services", services}};
+  json["servers"]["bytes"] = server_bytes;
+  if (operations > 0) {
+    json["all"]["msgs-per-op"] = static_cast<double>(all.sent) / static_cast<double>(operations);
+    json["servers"]["msgs-per-op"] = messages_per_operation();
+    json["servers"]["bytes-per-op"] = bytes_per_operation();
+  }
+  return json;
+}
+
+void Network::add(const std::string& id, Role role, OnReceive on_receive) {
+  receivers_[id] = {.role = role, .on_receive = std::move(on_receive)};
+}
+
+void Network::remove(const std::string& id) {
+  Receiver& receiver = receivers_.at(id);
+  receiver.on_receive = nullptr;
+  receiver.removed_at = scheduler_.now();
+}
+
+void Network::set_status(const std::string& id, Status status) {
+  Receiver& receiver = receivers_.at(id);
+  receiver.status = status;
+  receiver.received_in_pause = 0;
+  if (status != Status::crashed) return;
+  for (const Envelope& envelope : std::exchange(receiver.backlog, {}))
+    report(NetworkEvent::Kind::lost, envelope);
+}
+
+void Network::deliver_backlog(const std::string& id) {
+  Receiver& receiver = receivers_.at(id);
+  // The wait is not latency: it does not excuse a reply to a client that has left.
+  for (Envelope& envelope : receiver.backlog) envelope.sent_at = scheduler_.now();
+  requeue(receiver, std::exchange(receiver.backlog, {}));
+}
+
+std::optional<Time> Network::removed_at(const std::string& id) const {
+  const auto receiver = receivers_.find(id);
+  return receiver == receivers_.end() ? std::nullopt : receiver->second.removed_at;
+}
+
+void Network::send(Message sent) {
+  const Role from = receivers_.at(sent.src).role;
+  const Role to = receivers_.at(sent.dest).role;
+  const bool involves_client = from == Role::client || to == Role::client;
+  sent.id = static_cast<std::int64_t>(next_message_id_);
+  const Envelope envelope = {
+      .id = next_message_id_++,
+      .sent_at = scheduler_.now(),
+      .kind = involves_client ? Traffic::Kind::client : Traffic::Kind::server,
+      .between_nodes = from == Role::node && to == Role::node,
+      .message = std::make_shared<const Message>(std::move(sent))};
+  const Message& message = *envelope.message;
+  ++traffic_.of(envelope.kind).sent;
+  if (!involves_client) traffic_.server_bytes += text_size(message.body);
+  if (to == Role::service) traffic_.services.insert(message.dest);
+  report(NetworkEvent::Kind::sent, envelope);
+  if (!involves_client && choices_->is_lost(faults_, envelope.between_nodes))
+    return report(NetworkEvent::Kind::lost, envelope);
+  transmit(envelope);
+  if (!envelope.between_nodes) return;
+  if (choices_->is_duplicated(faults_)) transmit(envelope);
+  if (!late_.empty()) release_late({message.dest, message.src});
+}
+
+void Network::transmit(const Envelope& envelope) {
+  static constexpr Time max_wait_for_request = 2s;
+  const Message& message = *envelope.message;
+  if (envelope.kind == Traffic::Kind::client) return enqueue(envelope, Time(0));
+  if (!stalled_links_.empty() && stalled_links_.contains({message.src, message.dest}))
+    return stalled_.push_back(envelope);
+  const Hold hold = envelope.between_nodes ? choices_->hold(faults_) : Hold();
+  if (hold.duration == Time(0))
+    return enqueue(envelope, choices_->latency(faults_, message, envelope.between_nodes));
+  scheduler_.after(hold.duration, [=, this] {
+    if (!hold.awaits_request) return enqueue(envelope, Time(0));
+    const LinkFaults::Link link = {envelope.message->src, envelope.message->dest};
+    late_[link].push_back(envelope);
+    scheduler_.after(max_wait_for_request, [this, link] { release_late(link); });
+  });
+}
+
+void Network::release_late(const LinkFaults::Link& link) {
+  if (const auto late = late_.extract(link))
+    for (const Envelope& envelope : late.mapped()) enqueue(envelope, Time(0));
+}
+
+void Network::end_stall() {
+  stalled_links_.clear();
+  for (const Envelope& envelope : std::exchange(stalled_, {})) enqueue(envelope, Time(0));
+}
+
+void Network::enqueue(const Envelope& envelope, Time latency) {
+  Receiver& receiver = receivers_.at(envelope.message->dest);
+  receiver.queue.emplace(std::pair(scheduler_.now() + latency, next_arrival_++), envelope);
+  take_next(receiver, false);
+}
+
+/// Lets the receiver take its next message, unless it is busy. `is_awake` if it has just handled
+/// another one: then it is not late for a message that is due already.
+void Network::take_next(Receiver& receiver, bool is_awake) {
+  while (!receiver.busy && !receiver.queue.empty()) {
+    const Time now = scheduler_.now();
+    const Time due = receiver.queue.begin()->first.first;
+    if (delivery_ == Delivery::ideal && due > now) {
+      scheduler_.cancel(receiver.wake_up);
+      receiver.wake_up = scheduler_.at(due, [this, &receiver] { take_next(receiver, false); });
+      return;
+    }
+    Envelope envelope = receiver.queue.extract(receiver.queue.begin()).mapped();
+    const Message& message = *envelope.message;
+    // As in Maelstrom, what counts is whether the link is cut now, not when the message is due.
+    if (faults_.cut.contains({message.src, message.dest})) {
+      report(NetworkEvent::Kind::lost, envelope);
+      continue;
+    }
+    receiver.busy = true;
+    const Time handover = choices_->handover(message, !is_awake || due > now);
+    scheduler_.at(std::max(due, now) + handover, [this, &receiver, envelope = std::move(envelope)] {
+      hand_over(receiver, envelope);
+    });
+  }
+}
+
+void Network::hand_over(Receiver& receiver, const Envelope& envelope) {
+  receiver.busy = false;
+  switch (choices_->before_delivery(*envelope.message, envelope.kind == Traffic::Kind::client)) {
+    case Choices::Action::hold:
+      receiver.held.push_back(envelope);
+      return take_next(receiver, true);
+    case Choices::Action::drop:
+      report(NetworkEvent::Kind::lost, envelope);
+      break;
+    case Choices::Action::duplicate:
+      deliver(receiver, envelope);
+      [[fallthrough]];
+    case Choices::Action::deliver:
+      deliver(receiver, envelope);
+  }
+  choices_->after_delivery(*envelope.message);
+  take_next(receiver, true);
+}
+
+void Network::deliver(Receiver& receiver, const Envelope& envelope) {
+  if (receiver.status == Status::dead && receiver.backlog.size() < max_backlog)
+    return receiver.backlog.push_back(envelope);
+  const bool accepts =
+      receiver.status == Status::up ||
+      (receiver.status == Status::paused && receiver.received_in_pause++ < max_backlog);
+  if (!receiver.on_receive || !accepts) return report(NetworkEvent::Kind::lost, envelope);
+  ++traffic_.of(envelope.kind).received;
+  if (envelope.kind == Traffic::Kind::client)
+    receivers_.at(envelope.message->src).last_latency = scheduler_.now() - envelope.sent_at;
+  report(NetworkEvent::Kind::received, envelope);
+  const OnReceive on_receive = receiver.on_receive;  // a copy, as a client may remove itself
+  on_receive(*envelope.message);
+}
+
+void Network::release(const std::string& id) {
+  Receiver& receiver = receivers_.at(id);
+  requeue(receiver, std::exchange(receiver.held, {}));
+}
+
+/// Puts the messages at the front of the receiver's queue.
+void Network::requeue(Receiver& receiver, const std::vector<Envelope>& envelopes) {
+  Time before_all = Time::min();
+  for (const Envelope& envelope : envelopes)
+    receiver.queue.emplace(std::pair(before_all++, envelope.id), envelope);
+  take_next(receiver, true);
+}
+
+void Network::report(NetworkEvent::Kind kind, const Envelope& envelope) const {
+  if (observer_) observer_({kind, envelope.kind, scheduler_.now(), envelope.id, *envelope.message});
+}
+
+}  // namespace eddy

@@ -1,0 +1,287 @@
+#include "tests/eddy/cluster/process_host.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+
+#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/cluster/os.hpp"
+
+namespace eddy {
+namespace {
+
+// Limits for nodes that would otherwise use up the memory.
+constexpr std::size_t max_line_bytes = 1 << 25;
+constexpr std::size_t max_unread_input_bytes = 1 << 28;
+
+constexpr std::size_t max_archived_bytes = 1 << 24;
+
+/// As under Maelstrom, the shell runs scripts that have no first line "#!...".
+std::vector<std::string> with_shell_if_needed(std::vector<std::string> command) {
+  std::string line;
+  std::ifstream file(command[0]);
+  const bool is_text = std::getline(file, line) && line.find('\0') == std::string::npos;
+  if (is_text && !line.starts_with("#!") && access(command[0].c_str(), X_OK) == 0)
+    command.insert(command.begin(), "/bin/sh");
+  return command;
+}
+
+/// Copies all files but the largest.
+void copy_files(const std::filesystem::path& from, const std::filesystem::path& to) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;  // files may change meanwhile, or belong to someone else
+  const auto options = fs::directory_options::skip_permission_denied;
+  for (auto it = fs::recursive_directory_iterator(from, options, ignored);
+       it != fs::recursive_directory_iterator(); it.increment(ignored)) {
+    if (!it->is_regular_file(ignored) || it->file_size(ignored) > max_archived_bytes) continue;
+    const fs::path copy = to / it->path().lexically_relative(from);
+    fs::create_directories(copy.parent_path(), ignored);
+    fs::copy_file(*it, copy, ignored);
+  }
+}
+
+}  // namespace
+
+ProcessHost::ProcessHost(PollLoop& loop, std::vector<std::string> command, const std::string& id,
+                         const NodeLog::Options& log, OnMessage on_message)
+    : loop_(loop),
+      command_(with_shell_if_needed(std::move(command))),
+      id_(id),
+      log_(id, log),
+      archive_folder_(log.directory.empty() ? "" : log.directory + '/' + id),
+      on_message_(std::move(on_message)) {
+  signal(SIGPIPE, SIG_IGN);  // write() reports EPIPE instead
+}
+
+ProcessHost::~ProcessHost() {
+  kill();
+  if (!archive_folder_.empty()) copy_files(folder(), archive_folder_);
+}
+
+void ProcessHost::start() {
+  const Pipe input = make_pipe();
+  const Pipe output = make_pipe();
+  const Pipe log = make_pipe();
+  const pid_t pid = start_process(command_, {input.read_end, output.write_end, log.write_end});
+  is_running_ = true;
+  for (const int fd : {input.read_end, output.write_end, log.write_end}) close(fd);
+  input_fd_ = input.write_end;
+  output_fd_ = output.read_end;
+  log_fd_ = log.read_end;
+  for (const int fd : {input_fd_, output_fd_, log_fd_}) fcntl(fd, F_SETFL, O_NONBLOCK);
+  loop_.watch(output_fd_, POLLIN, [this] { read_output(); });
+  loop_.watch(log_fd_, POLLIN, [this] { read_log(); });
+  exit_fd_ = open_process(pid);
+  // What it had started may keep its standard output open.
+  if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { read_rest(); });
+}
+
+pid_t ProcessHost::start_process(const std::vector<std::string>& command, Streams streams) {
+  return process_.emplace(command, streams, folder()).pid();
+}
+
+int ProcessHost::end_process(bool is_exiting) {
+  return process_->end(is_exiting ? 1s : 0s);
+}
+
+void ProcessHost::kill() {
+  if (!is_running_) return;
+  end_process(false);
+  is_running_ = false;
+  read_log();
+  close_files();
+}
+
+void ProcessHost::pause() {
+  if (process_) process_->send_signal(SIGSTOP);
+}
+
+void ProcessHost::resume() {
+  if (process_) process_->send_signal(SIGCONT);
+}
+
+void ProcessHost::set_clock_rate(double) {
+  throw std::logic_error("a process's clock cannot be set: use --simulate");
+}
+
+void ProcessHost::deliver(const Message& message) {
+  if (input_fd_ < 0) return;
+  log_.on_message();
+  // Some programs need the id, which Maelstrom adds.
+  to_write_ += json_text({{"id", message.id.value_or(0)},
+                          {"src", message.src},
+                          {"dest", message.dest},
+                          {"body", message.body}}) +
+               '\n';
+  ++unwritten_lines_;
+  const std::size_t waiting = to_write_.size() - written_;
+  if (waiting > max_unread_input_bytes)
+    fail("input-unread", fmt::format("does not read its input: {} bytes wait", waiting), "");
+  loop_.watch(input_fd_, POLLOUT, [this] { write_input(); });
+}
+
+void ProcessHost::write_input() {
+  const ssize_t count = write(input_fd_, to_write_.data() + written_, to_write_.size() - written_);
+  if (count < 0) {
+    if (errno != EINTR && errno != EAGAIN) close_file(input_fd_);  // read_output() finds out why
+    return;
+  }
+  const char* const begin = to_write_.data() + written_;
+  unwritten_lines_ -= static_cast<std::size_t>(std::count(begin, begin + count, '\n'));
+  written_ += static_cast<std::size_t>(count);
+  if (written_ < to_write_.size()) return;
+  to_write_.clear();
+  written_ = 0;
+  loop_.unwatch(input_fd_);
+}
+
+bool ProcessHost::has_read_all() const {
+  return to_write_.empty() && bytes_in(input_fd_) == 0;
+}
+
+void ProcessHost::read_output() {
+  const std::size_t searched = unread_.size();
+  const bool has_ended = !read_available(output_fd_, unread_);
+  if (unread_.find('\n', searched) != std::string::npos) handle_lines();
+  if (unread_.size() > max_line_bytes)
+    fail("no-newline", fmt::format("printed more than {} bytes without a newline", max_line_bytes),
+         unread_);
+  if (has_ended && is_running_) handle_exit();
+}
+
+void ProcessHost::handle_lines() {
+  for (const std::string& line : take_lines(unread_)) handle_line(line);
+}
+
+void ProcessHost::handle_line(const std::string& line) {
+  Message message;
+  bool has_more = false;
+  try {
+    message = parse_output_line(line, has_more);
+  } catch (const std::invalid_argument& error) {
+    const char* const hint = line.starts_with('{') ? ""
+                                                   : "\n  standard output is for messages only: "
+                                                     "print other text to standard error";
+    fail("no-message",
+         fmt::format("printed a line that is not a message: {}{}{}", error.what(), hint,
+                     maelstrom_goes_on),
+         line);
+  }
+  if (has_more && note_.empty())
+    note_ =
+        "printed more than a message on one line (are two threads printing at once?); as in "
+        "Maelstrom, only the first value counts: " +
+        abbreviate(line);
+  on_message_(std::move(message));
+}
+
+void ProcessHost::read_log() {
+  std::string text;
+  if (!read_available(log_fd_, text)) loop_.unwatch(log_fd_);
+  log_.write(text);
+}
+
+/// Reads what the process printed before it exited, and then handles that.
+void ProcessHost::read_rest() {
+  read_pending(output_fd_, unread_);
+  handle_lines();
+  if (is_running_) handle_exit();
+}
+
+void ProcessHost::handle_exit() {
+  const int status = end_process(true);  // its output is closed a little earlier
+  is_running_ = false;
+  const std::string line = unread_;
+  if (WIFEXITED(status))
+    fail("exited", fmt::format("exited with status {}", WEXITSTATUS(status)), line);
+  const int signal_number = WTERMSIG(status);
+  if (signal_number == SIGKILL)  // by end_process(), or by the kernel
+    fail("closed-output", "closed its standard output, or was killed (out of memory?)", line);
+  fail("killed",
+       fmt::format("was ended by signal {} ({})", signal_number, strsignal(signal_number)), line);
+}
+
+void ProcessHost::fail(const char* kind, const std::string& cause, const std::string& line) {
+  read_log();
+  if (!is_running_) close_files();
+  throw NodeFailure(kind, id_, cause, line, log_.last_lines());
+}
+
+void ProcessHost::close_file(int& fd) {
+  if (fd < 0) return;
+  loop_.unwatch(fd);
+  close(fd);
+  fd = -1;
+}
+
+void ProcessHost::close_files() {
+  for (int* const fd : {&input_fd_, &output_fd_, &log_fd_, &exit_fd_}) close_file(*fd);
+  to_write_.clear();
+  written_ = unwritten_lines_ = 0;
+  unread_.clear();
+}
+
+Message parse_output_line(std::string_view line, bool& has_more) {
+  const auto reject = [](const std::string& why) { throw std::invalid_argument(why); };
+  has_more = false;
+  if (line.find_first_not_of(" \t\r") == std::string_view::npos) return {};
+  Json json;
+  try {
+    json = parse_exactly(line, max_message_nesting, &has_more);
+  } catch (const JsonError& error) {
+    reject(fmt::format("{} at byte {} of {}", error.what(), error.byte + 1, line.size()));
+  }
+  if (!json.is_object()) reject("a message is an object, got " + std::string(json.type_name()));
+  for (const char* const name : {"src", "dest"}) {
+    const Json* const value = find_ptr(json, name);
+    if (!value) reject(fmt::format("field '{}' is missing", name));
+    if (!value->is_string())
+      reject(fmt::format("field '{}' must be a string, got {}", name, quote(*value)));
+  }
+  for (const auto& [name, value] : json.items()) {
+    if (name == "id" && !is_integer(value))
+      reject("field 'id' must be an integer, got " + quote(value));
+    if (name != "src" && name != "dest" && name != "body" && name != "id")
+      reject(fmt::format("a message has no field '{}' besides src, dest, body and id", name));
+  }
+  return {json["src"], json["dest"],
+          json.contains("body") ? std::move(json["body"]) : Json::object()};
+}
+
+std::string shebang_error(const std::string& bin) {
+  std::string line;
+  std::ifstream file(bin);
+  std::getline(file, line);
+  if (!line.starts_with("#!")) return "";
+  if (line.ends_with('\r') && line.find(" -S") == std::string::npos)
+    return "its first line ends with the CR of a Windows line end: sed -i 's/\\r$//' " + bin;
+  std::string interpreter;
+  std::string program;  // that env(1) looks for
+  std::istringstream(line.substr(2)) >> interpreter >> program;
+  const auto missing = [](const std::string& name, const std::string& problem) {
+    return fmt::format(
+        "its first line names the interpreter {}, which {}: install it, or correct the line", name,
+        problem);
+  };
+  if (interpreter.empty()) return "";
+  if (access(interpreter.c_str(), X_OK) != 0) return missing(interpreter, "does not exist");
+  if (!interpreter.ends_with("/env") || program.find_first_of("-=/") != std::string::npos)
+    return "";
+  const char* const path = std::getenv("PATH");
+  for (const std::string& folder : split(path ? path : "/bin:/usr/bin", ':'))
+    if (access((folder + '/' + program).c_str(), X_OK) == 0) return "";
+  return missing(program, "is in no folder of PATH");
+}
+
+}  // namespace eddy

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "tests/eddy/cluster/network.hpp"
+
+namespace eddy {
+
+/// One of Maelstrom's services. It handles one request after the other, and returns the body of the
+/// reply without in_reply_to, or nothing if it does not support the type of the request. A field
+/// that is missing in the request counts as null.
+using Service = std::function<std::optional<Json>(const Message& request)>;
+
+/// A linearizable key-value map.
+Service lin_kv();
+
+/// A sequentially consistent key-value map. Requests that change nothing may see an earlier state,
+/// but never one before the last state that this client has seen (unless that was long ago). All
+/// others see the newest state.
+Service seq_kv(Random random);
+
+/// An eventually consistent key-value map: two replicas, which are merged at random times. The last
+/// write wins, by Lamport time.
+Service lww_kv(Random random);
+
+/// Returns the timestamps 0, 1, 2, ...
+Service lin_tso();
+
+inline const Words service_names = {"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
+
+/// Adds all four to the network.
+void add_services(Network& network, Random random);
+
+}  // namespace eddy

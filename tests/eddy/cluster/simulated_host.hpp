@@ -1,0 +1,82 @@
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "glomers/node.hpp"
+#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/cluster/choices.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/module_state.hpp"
+#include "tests/eddy/cluster/node_host.hpp"
+
+namespace eddy {
+
+/// Whether there is a module beside the program.
+bool has_module(const std::string& bin);
+
+/// What the nodes of that module would share. The result is cached.
+const ModuleState& state_of_module(const std::string& bin);
+
+/// Loads the program of a node from the module `bin`.so beside its executable. Throws
+/// std::invalid_argument if there is none, or if it was built with another version of the library.
+const glomers::Program& load_program(const std::string& bin);
+
+/// Returns the function that installs the program's application, with these arguments, on a node.
+/// Throws std::invalid_argument, also for arguments that the program does not accept.
+///
+/// Each node needs its own copy of the function, which must outlive it: if the module has static
+/// variables, every call loads it afresh, and unloads what the previous call had loaded.
+const glomers::Install& load_application(const std::string& bin,
+                                         const std::vector<std::string>& arguments);
+
+/// The folder beside this eddy with the project's nodes, each under the name of its workload.
+std::filesystem::path solutions_folder();
+
+/// A node as an object in this process. Its work takes no time. A broken invariant in it is thrown
+/// as NodeFailure.
+class SimulatedHost : public NodeHost {
+ public:
+  /// `lateness` is how late its timers run, as on a busy machine. `choices` may be null.
+  SimulatedHost(Scheduler& scheduler, glomers::Random random, glomers::Install install,
+                const std::string& id, const NodeLog::Options& log, OnMessage on_message,
+                Latency lateness = {}, std::shared_ptr<Choices> choices = nullptr);
+
+  void start() override;
+  void kill() override;
+  void pause() override;
+  void resume() override;
+  void set_clock_rate(double rate) override;
+  void deliver(const Message& message) override;
+  std::deque<std::string> last_log_lines() const override { return log_.last_lines(); }
+
+ private:
+  Time step_time() const;
+  void handle(const Message& message, Time received);
+  void run_step(const std::function<void()>& step);
+  void set_alarm();
+  void run_timers(Time due);
+
+  Scheduler& scheduler_;
+  glomers::Random random_;
+  glomers::Install install_;
+  std::string id_;
+  NodeLog log_;
+  OnMessage on_message_;
+  Latency lateness_;
+  std::shared_ptr<Choices> choices_;
+
+  std::unique_ptr<glomers::Node> node_;  ///< null: dead
+  bool has_started_ = false;             ///< at least once
+  bool paused_ = false;
+  std::vector<Message> waiting_;  ///< messages that arrived during the pause
+  Time last_step_{0};             ///< by the node's clock
+  TimerId alarm_ = {};            ///< for the node's next timer
+  SkewedClock clock_;
+};
+
+}  // namespace eddy

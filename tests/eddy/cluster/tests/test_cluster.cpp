@@ -1,0 +1,307 @@
+#include "tests/catch.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/cluster.hpp"
+
+using namespace eddy;
+
+namespace {
+
+const Json init_ok = {{"type", "init_ok"}, {"in_reply_to", 1}};
+
+/// A node that only notes what it receives, and replies to `init` if `replies` is set.
+class FakeHost : public NodeHost {
+ public:
+  FakeHost(std::string id, bool replies, OnMessage on_message, std::vector<std::string>& log)
+      : id_(std::move(id)), replies_(replies), on_message_(std::move(on_message)), log_(log) {}
+
+  void start() override { log_.push_back(id_ + " start"); }
+  void kill() override { log_.push_back(id_ + " kill"); }
+  void pause() override {}
+  void resume() override {}
+  void set_clock_rate(double) override {}
+  void deliver(const Message& message) override {
+    log_.push_back(id_ + " gets " + message.type());
+    if (message.type() == "init" && replies_) on_message_({id_, message.src, init_ok});
+  }
+  std::deque<std::string> last_log_lines() const override { return {"its last words"}; }
+  bool has_read_all() const override { return has_read; }
+  std::string unfinished_line() const override { return unfinished; }
+
+  /// Sends the message as the node.
+  void send(const Message& message) { on_message_(message); }
+
+  bool has_read = true;
+  std::string unfinished;
+
+ private:
+  std::string id_;
+  bool replies_;
+  OnMessage on_message_;
+  std::vector<std::string>& log_;
+};
+
+/// Two nodes, of which n0 replies to `init`, and a client.
+struct TwoNodes {
+  explicit TwoNodes(bool n1_replies = true, Network::Options options = {})
+      : network(loop, Random(1), options),
+        cluster(loop, network, {"n0", "n1"}, [&](const std::string& id, NodeHost::OnMessage send) {
+          auto host = std::make_unique<FakeHost>(id, id == "n0" || n1_replies, send, log);
+          if (id == "n1") n1 = host.get();
+          return host;
+        }) {
+    network.add("c1", Network::Role::client, [this](const Message&) { ++client_received; });
+    cluster.start([this] { is_ready = true; });
+  }
+
+  void run_for(Time span) {
+    loop.after(span, [this] { loop.stop(); });
+    loop.run();
+  }
+
+  /// Returns the failure that ends the next minute, if any.
+  std::string failure() {
+    try {
+      run_for(60s);
+    } catch (const NodeFailure& failure) {
+      return failure.what();
+    }
+    return "";
+  }
+
+  VirtualLoop loop;
+  Network network;
+  std::vector<std::string> log;
+  FakeHost* n1 = nullptr;
+  int client_received = 0;
+  bool is_ready = false;
+  Cluster cluster;
+};
+
+}  // namespace
+
+TEST_CASE("a cluster is ready when all nodes have replied to init") {
+  TwoNodes nodes(/*n1_replies=*/false);
+  nodes.run_for(1s);
+  CHECK(!nodes.cluster.all_are_up());
+  CHECK(!nodes.is_ready);
+  nodes.n1->send({"n1", "c0", init_ok});
+  nodes.run_for(1s);
+  CHECK(nodes.cluster.all_are_up());
+  CHECK(nodes.is_ready);
+}
+
+TEST_CASE("a node that does not reply to init within ten seconds fails, with the likely reason") {
+  TwoNodes silent(false);
+  const std::string failure = silent.failure();
+  CHECK(silent.loop.now() == 10s);
+  CHECK(contains(failure, "node n1 did not reply to init within 10 s"));
+  CHECK(contains(failure, "does it flush"));
+  CHECK(contains(failure, "its last words"));
+
+  TwoNodes slow(false);
+  slow.n1->has_read = false;
+  CHECK(contains(slow.failure(), "it has not even read it from its standard input"));
+
+  TwoNodes unfinished(false);
+  unfinished.n1->unfinished = R"({"src":"n1"})";
+  CHECK(contains(unfinished.failure(), "without a newline"));
+
+  TwoNodes wrong(false);
+  wrong.run_for(1s);
+  wrong.n1->send({"n1", "c0", {{"type", "init_ok"}, {"in_reply_to", "1"}}});
+  wrong.n1->send({"n1", "c0", "init_ok"});
+  CHECK(contains(wrong.failure(), "in_reply_to must be 1"));
+}
+
+TEST_CASE("the time for init starts again after a pause") {
+  TwoNodes nodes(false);
+  nodes.loop.at(5s, [&] { nodes.cluster.pause("n1"); });
+  nodes.loop.at(40s, [&] { nodes.cluster.resume("n1"); });
+  CHECK(contains(nodes.failure(), "did not reply to init"));
+  CHECK(nodes.loop.now() == 50s);
+}
+
+TEST_CASE("a node receives messages after init, but before it has replied to it") {
+  TwoNodes nodes(false);
+  nodes.network.send({"n0", "n1", {{"type", "hello"}}});
+  nodes.run_for(1s);
+  CHECK(nodes.log.back() == "n1 gets hello");
+  CHECK(!nodes.is_ready);
+}
+
+TEST_CASE("a dead node can be started again, and receives its backlog after init") {
+  TwoNodes nodes;
+  nodes.run_for(1s);
+  nodes.log.clear();
+  const auto send = [&](const char* type) {
+    nodes.network.send({"n0", "n1", {{"type", type}}});
+    nodes.run_for(1s);
+  };
+  nodes.cluster.kill("n1");
+  nodes.cluster.pause("n1");
+  send("old");
+  nodes.cluster.restart("n1");
+  nodes.cluster.resume("n1");
+  nodes.cluster.restart("n1");  // does nothing, as it lives
+  nodes.run_for(1s);
+  send("hello");
+  CHECK(nodes.log == std::vector<std::string>{"n1 kill", "n1 start", "n1 gets init", "n1 gets old",
+                                              "n1 gets hello"});
+}
+
+TEST_CASE("ten messages wait for a dead or paused node, and none for a crashed one") {
+  const auto received = [](auto stop, auto start) {
+    TwoNodes nodes;
+    nodes.run_for(1s);
+    (nodes.cluster.*stop)("n1");
+    for (int i = 0; i < 15; ++i) nodes.network.send({"n0", "n1", {{"type", "old"}}});
+    nodes.run_for(1s);
+    (nodes.cluster.*start)("n1");
+    nodes.run_for(1s);
+    return std::ranges::count(nodes.log, "n1 gets old");
+  };
+  CHECK(received(&Cluster::kill, &Cluster::restart) == 10);
+  CHECK(received(&Cluster::pause, &Cluster::resume) == 10);
+  CHECK(received(&Cluster::crash, &Cluster::restart) == 0);
+}
+
+TEST_CASE("a request from the backlog has a lower id than init, and a reply may silence the node") {
+  TwoNodes nodes;
+  nodes.run_for(1s);
+  std::map<std::string, std::int64_t> ids;  // by type
+  nodes.network.observe(
+      [&](const NetworkEvent& event) { ids[event.message.type()] = event.message.id.value(); });
+  nodes.cluster.kill("n1");
+  nodes.network.send({"c1", "n1", {{"type", "read"}}});
+  nodes.run_for(5s);
+  nodes.network.remove("c1");
+  nodes.run_for(1s);
+  nodes.cluster.restart("n1");
+  nodes.run_for(1s);
+  CHECK(nodes.log.back() == "n1 gets read");
+  CHECK(ids.at("read") < ids.at("init"));
+  nodes.n1->send({"n1", "c1", {{"type", "read_ok"}}});
+  CHECK(contains(nodes.cluster.violations().silenced.at(0).reason, "lower than that of `init`"));
+}
+
+TEST_CASE("a message from or to an unknown name is a failure") {
+  TwoNodes nodes;
+  nodes.run_for(1s);
+  const Json hello = {{"type", "hello"}};
+  CHECK_THROWS_WITH(nodes.n1->send({"n1", "n7", hello}),
+                    ContainsSubstring("sent a message to nobody: there is no 'n7'") &&
+                        ContainsSubstring(R"("type":"hello")"));
+  CHECK_THROWS_AS(nodes.n1->send({"n7", "n1", hello}), NodeFailure);
+}
+
+TEST_CASE("a node that floods the network is a failure, before the memory is full") {
+  TwoNodes test;
+  test.run_for(1s);
+  const auto flood = [&] {
+    for (int i = 0; i < 1'000'000; ++i)
+      test.n1->send({"n1", "n0", {{"type", "retry"}, {"value", i}}});
+  };
+  CHECK_THROWS_WITH(flood(), ContainsSubstring("250001 wait for n0\n  the line: {") &&
+                                 ContainsSubstring("retry"));
+}
+
+TEST_CASE("a flood of one message is found much sooner") {
+  TwoNodes test;
+  test.run_for(1s);
+  const auto flood = [&] {
+    for (int i = 0; i < 20'000; ++i)
+      test.n1->send({"n1", "n0", {{"type", "retry"}, {"msg_id", i}}});
+  };
+  CHECK_THROWS_WITH(
+      flood(), ContainsSubstring("floods the network") && ContainsSubstring("the same `retry`"));
+}
+
+TEST_CASE("a node may send messages in the name of others, which is recorded") {
+  TwoNodes nodes;
+  nodes.run_for(1s);
+  nodes.n1->send({"c1", "n0", {{"type", "forwarded"}}});
+  nodes.n1->send({"n0", "c1", {{"type", "reply"}}});
+  nodes.run_for(1s);
+  CHECK(nodes.log.back() == "n0 gets forwarded");
+  CHECK(nodes.client_received == 1);
+  const SpoofedSenders& spoofed = nodes.cluster.violations().spoofed_senders.at("n1");
+  CHECK(spoofed.count == 2);
+  CHECK(spoofed.first.src == "c1");
+}
+
+TEST_CASE("after a reply to a client that has left, a node is ignored until its restart") {
+  TwoNodes nodes;
+  nodes.run_for(1s);
+  nodes.network.remove("c1");
+  nodes.run_for(2s);
+  nodes.n1->send({"n1", "c1", {{"type", "echo_ok"}}});
+  nodes.n1->send({"n1", "n0", {{"type", "ignored"}}});
+  nodes.run_for(1s);
+  CHECK(nodes.log.back() == "n1 gets init");
+  REQUIRE(nodes.cluster.violations().silenced.size() == 1);
+  CHECK(nodes.cluster.violations().silenced[0].node == "n1");
+  CHECK(contains(nodes.cluster.violations().silenced[0].reason,
+                 "replied to c1 2000.0 ms after that client had given up"));
+
+  nodes.cluster.kill("n1");
+  nodes.cluster.restart("n1");
+  nodes.run_for(1s);
+  nodes.n1->send({"n1", "n0", {{"type", "hello"}}});
+  nodes.run_for(1s);
+  CHECK(nodes.log.back() == "n0 gets hello");
+}
+
+TEST_CASE("after a second reply to init or an empty line, a node is ignored") {
+  for (const auto& [mistake, text] :
+       {std::pair(Message{"n1", "c0", init_ok}, "replied to `init` a second time"),
+        std::pair(Message(), "printed an empty line")}) {
+    TwoNodes nodes;
+    nodes.run_for(1s);
+    nodes.n1->send(mistake);
+    nodes.n1->send({"n1", "n0", {{"type", "ignored"}}});
+    nodes.run_for(1s);
+    CHECK(nodes.log.back() == "n1 gets init");
+    CHECK(contains(nodes.cluster.violations().silenced.at(0).reason, text));
+  }
+}
+
+TEST_CASE("a second reply to init right after the first is accepted, with a note") {
+  TwoNodes nodes(/*n1_replies=*/false);
+  nodes.run_for(1s);
+  for (int i = 0; i < 2; ++i) nodes.n1->send({"n1", "c0", init_ok});
+  nodes.run_for(1s);
+  CHECK(nodes.is_ready);
+  CHECK(nodes.cluster.violations().silenced.empty());
+  CHECK(contains(nodes.cluster.notes().at(0), "n1 replied to `init` twice"));
+}
+
+TEST_CASE("a node that restarts twice at once receives one init") {
+  TwoNodes nodes;
+  nodes.run_for(1s);
+  for (int i = 0; i < 2; ++i) {
+    nodes.cluster.kill("n1");
+    nodes.cluster.restart("n1");
+  }
+  nodes.run_for(1s);
+  CHECK(std::count(nodes.log.begin(), nodes.log.end(), "n1 gets init") == 2);
+  CHECK(nodes.cluster.violations().silenced.empty());
+}
+
+TEST_CASE("a reply that is late because of the network does not silence the node") {
+  Network::Options options;
+  options.latency.mean = 3s;
+  TwoNodes nodes(true, options);
+  nodes.run_for(1s);
+  nodes.n1->send({"n0", "n1", {{"type", "hello"}}});
+  nodes.network.send({"c1", "n1", {{"type", "echo"}, {"msg_id", 1}}});
+  nodes.run_for(5s);
+  CHECK(nodes.log.back() == "n1 gets echo");  // after three seconds, behind the other message
+  nodes.network.remove("c1");
+  nodes.run_for(2900ms);
+  nodes.n1->send({"n1", "c1", {{"type", "echo_ok"}}});
+  CHECK(nodes.cluster.violations().silenced.empty());
+  nodes.run_for(200ms);
+  nodes.n1->send({"n1", "c1", {{"type", "echo_ok"}}});
+  CHECK(nodes.cluster.violations().delayed_replies == 1);
+  CHECK(nodes.cluster.violations().silenced.size() == 1);
+}

@@ -1,0 +1,89 @@
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/simulated_host.hpp"
+
+// CMake defines EDDY_BROKEN_NODE as the path of a program, which has its module beside it.
+
+namespace eddy {
+namespace {
+
+namespace fs = std::filesystem;
+using glomers::Json;
+
+/// A folder that is removed after the test.
+struct ModuleDirectory {
+  ModuleDirectory() { fs::create_directories(path); }
+  ~ModuleDirectory() { fs::remove_all(path); }
+  // The folder for temporary files has another canonical path on macOS.
+  fs::path path =
+      fs::canonical(fs::temp_directory_path()) / ("program-module-" + std::to_string(getpid()));
+};
+
+std::string loading_error(const std::string& bin) {
+  try {
+    load_program(bin);
+    return "";
+  } catch (const std::invalid_argument& error) {
+    return error.what();
+  }
+}
+
+/// Makes a program, and copies the module to the place where eddy looks for it.
+std::string with_module(const fs::path& bin, const fs::path& module) {
+  fs::copy_file(module, bin.string() + ".so");
+  std::ofstream(bin) << "#!/bin/sh\n";
+  return bin;
+}
+
+TEST_CASE("a node can be loaded from its module") {
+  VirtualLoop loop;
+  std::vector<Json> sent;
+  SimulatedHost host(loop, glomers::Random(1), load_application(EDDY_BROKEN_NODE, {}), "n0", {},
+                     [&](const Message& message) { sent.push_back(message.body); });
+  host.start();
+  host.deliver(
+      {"c0", "n0", {{"type", "init"}, {"msg_id", 1}, {"node_id", "n0"}, {"node_ids", {"n0"}}}});
+  host.deliver({"c1", "n0", {{"type", "echo"}, {"msg_id", 2}, {"echo", 5}}});
+  REQUIRE(sent.size() == 2);
+  CHECK(sent[0]["type"] == "init_ok");
+  CHECK(sent[1]["echo"] == 5);
+}
+
+TEST_CASE("arguments that the program does not accept are refused") {
+  CHECK_THROWS_AS(load_application(EDDY_BROKEN_NODE, {"--no-such", "1"}), std::invalid_argument);
+}
+
+TEST_CASE("a program without a module cannot be loaded") {
+  const ModuleDirectory folder;
+  std::ofstream(folder.path / "node.py") << "#!/usr/bin/env python3\n";
+  const std::string text = loading_error(folder.path / "node.py");
+  CHECK(contains(text, "no " + (folder.path / "node.py.so").string() + " beside it"));
+  CHECK(contains(text, "glomers_node()"));
+  CHECK_FALSE(has_module(folder.path / "node.py"));
+}
+
+TEST_CASE("a node's module that was built with other headers is refused") {
+  const ModuleDirectory folder;
+  const std::string text = loading_error(with_module(folder.path / "old", EDDY_OTHER_HEADERS));
+  CHECK(contains(text, "built against another version of the library"));
+  CHECK(contains(text, "module: glomers "));
+  CHECK(contains(text, "(headers 0000"));
+  CHECK(contains(text, "eddy:   glomers "));
+}
+
+TEST_CASE("other files are refused as modules") {
+  const ModuleDirectory folder;
+  const std::string other = with_module(folder.path / "other", EDDY_NO_PROGRAM);
+  CHECK(contains(loading_error(other), "it is not a node's module"));
+  std::ofstream(folder.path / "text") << "no object";
+  const std::string program = with_module(folder.path / "program", folder.path / "text");
+  CHECK(contains(loading_error(program), "cannot simulate " + program + ".so: "));
+}
+
+}  // namespace
+}  // namespace eddy

@@ -1,0 +1,69 @@
+#include <map>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/cluster/simulated_host.hpp"
+#include "tests/eddy/cluster/targeted_nemesis.hpp"
+
+using namespace eddy;
+
+namespace {
+
+/// The faults of 300 s in a cluster of five, in which n3 sends heartbeats and the others reply.
+std::vector<FaultSpan> targeted_faults(const std::vector<std::string>& faults, Time interval) {
+  const auto install = [](glomers::Node& node) {
+    node.on("ping", [&node](const Message& ping) { node.send(ping.src, {{"type", "pong"}}); });
+    node.on("pong", [](const Message&) {});
+    node.on_init([&node] {
+      if (node.id() != "n3") return;
+      node.every(100ms, [&node] {
+        for (const std::string& peer : node.ids())
+          if (peer != node.id()) node.send(peer, {{"type", "ping"}});
+      });
+    });
+  };
+  VirtualLoop loop;
+  Network network(loop, Random(1), {.latency = {1ms}, .delivery = Network::Delivery::ideal});
+  Cluster cluster(loop, network, {"n0", "n1", "n2", "n3", "n4"},
+                  [&](const std::string& id, NodeHost::OnMessage send) {
+                    return std::make_unique<SimulatedHost>(loop, Random(1), install, id,
+                                                           NodeLog::Options(), send);
+                  });
+  History history;
+  TargetedNemesis nemesis(loop, Random(1), interval, {network, cluster, 0.1, 0.1},
+                          [&](const std::string& f, const Json& value) {
+                            Op& op = history.emplace_back();
+                            op.process = nemesis_process;
+                            op.time_ns = loop.now().count();
+                            op.f = f;
+                            op.value = value;
+                          });
+  network.observe([&](const NetworkEvent& event) { nemesis.observe(event); });
+  cluster.start([&] { nemesis.start(faults); });
+  loop.at(300s, [&] { loop.stop(); });
+  loop.run();
+  nemesis.stop();
+  return fault_spans(history);
+}
+
+}  // namespace
+
+TEST_CASE("targeted kills prefer the busiest node, and many last only milliseconds") {
+  const std::vector<FaultSpan> kills = targeted_faults({"kill"}, 1s);
+  REQUIRE(kills.size() > 100);
+  std::map<std::string, std::size_t> victims;
+  std::size_t quick = 0;
+  for (const FaultSpan& kill : kills) {
+    REQUIRE(kill.has_ended());
+    if (kill.value.size() == 1) ++victims[kill.value[0].get<std::string>()];
+    quick += Time(kill.ended_ns - kill.began_ns) < 10ms;
+  }
+  CHECK(victims.size() == 5);
+  CHECK(victims["n3"] > kills.size() / 3);
+  CHECK(quick > kills.size() / 6);
+}
+
+TEST_CASE("a targeted pause ends before clients give up") {
+  const std::vector<FaultSpan> pauses = targeted_faults({"pause"}, 8s);
+  REQUIRE(pauses.size() > 10);
+  for (const FaultSpan& pause : pauses) CHECK(Time(pause.ended_ns - pause.began_ns) <= 3s);
+}

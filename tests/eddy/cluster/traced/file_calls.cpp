@@ -1,0 +1,135 @@
+// System calls on regular files, and their effect on a node's Disk.
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/uio.h>
+
+#include <fstream>
+#include <sstream>
+
+#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/cluster/traced/tracer.hpp"
+
+namespace eddy {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// After this many calls that took no time, a thread may be polling a file, and others may run.
+constexpr int max_file_calls = 10'000;
+
+/// The descriptor of the file that a call may change, if any.
+std::optional<std::uint64_t> changed_fd(std::uint64_t call, Registers& r) {
+  if (call == SYS_mmap) return r[4];
+  if (call == SYS_splice || call == SYS_copy_file_range) return r[2];
+  if (call == SYS_write || call == SYS_writev || is_among(file_changing_calls, call)) return r[0];
+  return std::nullopt;
+}
+
+/// To be called at the end of a call that may have changed a file in the node's directory.
+void record_change(TracedThread& thread, Disk& disk) {
+  Registers& r = thread.registers;
+  const std::uint64_t call = thread.syscall;
+  const std::uint64_t fd = changed_fd(call, r).value_or(0);
+  const std::string file = fd_path(thread, fd);
+  if (call == SYS_ftruncate) return disk.truncate();
+  if (call == SYS_mmap) return disk.record_write(file);
+
+  std::string label;
+  off_t end = 0;
+  int flags = 0;
+  std::ifstream(fmt::format("/proc/{}/fdinfo/{}", thread.tid, fd)) >> label >> end >> label >>
+      std::oct >> flags;
+  if (call == SYS_pwritev2 && r[5] & (RWF_DSYNC | RWF_SYNC)) flags |= O_DSYNC;
+  if (call == SYS_pwritev2 && r[5] & RWF_APPEND) flags |= O_APPEND;
+  const bool has_offset = call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2;
+  const auto count = static_cast<off_t>(get_registers(thread.tid).result());
+  if (const auto offset = static_cast<off_t>(r[3]); has_offset && offset >= 0) end = offset + count;
+  if (flags & O_APPEND) end = static_cast<off_t>(fs::file_size(file));
+  std::optional<Disk::Range> range;
+  if (has_offset || call == SYS_write || call == SYS_writev) range = {end - count, end};
+  if (count < 0) return;
+  disk.record_write(file, range);
+  if (flags & O_DSYNC) disk.sync(file, range);
+}
+
+/// msync() with MS_SYNC: syncs the parts of files that have shared mappings at these addresses.
+void sync_mappings(const TracedThread& thread, Disk& disk, off_t address, off_t size) {
+  const off_t page_bytes = getpagesize();
+  const off_t address_end = address + (size + page_bytes - 1) / page_bytes * page_bytes;
+  std::ifstream maps(fmt::format("/proc/{}/maps", thread.tid));
+  for (std::string line; std::getline(maps, line);) {
+    off_t begin = 0, end = 0, offset = 0;
+    char dash = 0;
+    std::string permissions;
+    std::istringstream(line) >> std::hex >> begin >> dash >> end >> permissions >> offset;
+    if (!permissions.ends_with('s') || end <= address || begin >= address_end) continue;
+    const std::string file = line.substr(std::min(line.find('/'), line.size()));
+    if (!file.ends_with(" (deleted)"))
+      disk.sync(file, Disk::Range{offset + std::max(address, begin) - begin,
+                                  offset + std::min(address_end, end) - begin});
+    else if (file.starts_with(thread.node.folder))  // it may have another name
+      disk.sync_all();
+  }
+}
+
+}  // namespace
+
+bool Tracer::begin_file_call(TracedThread& thread, Registers& r) {
+  TracedNode& node = thread.node;
+  const std::uint64_t call = thread.syscall;
+  const std::optional<std::uint64_t> changed = changed_fd(call, r);
+  if (!changed && call != SYS_read) return false;
+  const std::uint64_t fd = changed.value_or(r[0]);
+  const bool may_be_file = fd > STDERR_FILENO || (changed && node.disk);
+  std::error_code closed;
+  const std::string file =
+      may_be_file && fs::is_regular_file(fd_path(thread, fd), closed) ? file_of(thread, fd) : "";
+  const bool is_inside = file.starts_with(node.folder);
+  if (is_inside && changed && node.disk) {
+    thread.registers = r;
+    thread.changes_file = true;
+    thread.polls = 0;
+    resume(thread, Until::end_of_syscall);
+    return true;
+  }
+  const bool is_outside = !is_inside && !file.empty();
+  if (!is_outside && (call == SYS_read || call == SYS_write || call == SYS_writev)) return false;
+  if (file == "/proc/sys/kernel/random/uuid") node.nondeterminism = "reads " + file;
+  const bool is_harmless = file.ends_with(" (deleted)") || file.starts_with("/proc/") ||
+                           file.find("/__pycache__/") != std::string::npos ||
+                           (call == SYS_mmap && !(r[2] & PROT_WRITE));
+  if (is_outside && changed && !is_harmless) node.outside_file = printable(file);
+  // These calls take no time and no random number: how many a program needs depends on the machine
+  // (/proc/self/mountinfo) and on earlier runs (Python's __pycache__).
+  thread.polls = node.page->polls = 0;
+  ++thread.file_calls < max_file_calls ? let_run(thread) : hold(thread, max_file_calls * 1us);
+  return true;
+}
+
+void Tracer::update_disk(TracedThread& thread) {
+  Registers& r = thread.registers;
+  const std::uint64_t call = thread.syscall;
+  thread.node.use_disk([&](Disk& disk) {
+    if (std::exchange(thread.changes_file, false)) record_change(thread, disk);
+    if (call == SYS_fsync || call == SYS_fdatasync) disk.sync(fd_path(thread, r[0]));
+    if (call == SYS_sync || call == SYS_syncfs) disk.sync_all();
+    if (call == SYS_msync && r[2] & MS_SYNC)
+      sync_mappings(thread, disk, static_cast<off_t>(r[0]), static_cast<off_t>(r[1]));
+    if (call == SYS_open || call == SYS_openat || is_among(truncating_calls, call)) disk.truncate();
+  });
+}
+
+void TracedNode::use_disk(const std::function<void(Disk&)>& use) const {
+  try {
+    if (disk) use(*disk);
+  } catch (const fs::filesystem_error& error) {
+    const std::string name = abbreviate(error.path1().lexically_relative(folder));
+    host.fail("unreadable-file",
+              fmt::format("has a file or directory that power-failure cannot copy: {}: {}", name,
+                          error.code().message()));
+  }
+}
+
+}  // namespace eddy

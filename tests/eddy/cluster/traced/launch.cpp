@@ -1,0 +1,359 @@
+// How a node's process starts, and what is changed in a program so that it sees virtual time and
+// the same memory in each run.
+
+#include <elf.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <limits.h>
+#include <linux/sched.h>
+#include <signal.h>
+#include <sys/auxv.h>
+#include <sys/mount.h>
+#include <sys/personality.h>
+#include <sys/ptrace.h>
+#include <sys/shm.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <fstream>
+#include <sstream>
+#include <string_view>
+#include <thread>
+
+#include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/cluster/traced/tracer.hpp"
+
+// The code of the clock (read_clock), from the linker.
+extern "C" const char __start_eddy_clock[];  // NOLINT
+extern "C" const char __stop_eddy_clock[];   // NOLINT
+
+namespace eddy {
+namespace {
+
+constexpr std::size_t code_offset = 64;
+static_assert(sizeof(ClockPage) <= code_offset);
+
+/// A real process needs some time to start. Until then its input waits.
+constexpr Time max_start = 50ms;
+
+/// clock_gettime() for the page at which nodes find their clock. After many clock reads it calls
+/// the tracer, so that other threads can run. Only this function is copied to the page, so it must
+/// not need anything else.
+__attribute__((section("eddy_clock"), used, no_sanitize("address", "undefined")))  // NOLINT
+int read_clock(clockid_t clock, timespec* time) {
+  auto& page = *reinterpret_cast<ClockPage*>(page_address);
+  page.monotonic_ns += ++page.polls * ClockPage::clock_read_ns;
+  constexpr int wall_clocks = 1 << CLOCK_REALTIME | 1 << CLOCK_REALTIME_COARSE | 1 << CLOCK_TAI;
+  const std::int64_t offset = wall_clocks >> clock & 1 ? page.wall_offset_ns : 0;
+  const std::int64_t now = page.monotonic_ns + offset;
+  *time = {now / 1'000'000'000, now % 1'000'000'000};
+  if (page.polls % ClockPage::reads_per_call == 0) call_tracer();
+  return 0;
+}
+
+std::string memory_path(pid_t tid) {
+  return fmt::format("/proc/{}/mem", tid);
+}
+
+/// Also changes memory that the program itself cannot write to.
+void patch(pid_t tid, std::uint64_t address, std::string_view code) {
+  const int memory = open(memory_path(tid).c_str(), O_RDWR | O_CLOEXEC);
+  const ssize_t written = pwrite(memory, code.data(), code.size(), static_cast<off_t>(address));
+  close(memory);
+  if (written != static_cast<ssize_t>(code.size())) throw_errno("patching a program");
+}
+
+/// Where the vDSO has this function, from its beginning; 0 if it has none. The kernel maps the same
+/// vDSO into each process.
+std::uint64_t offset_in_vdso(std::string_view name) {
+  const char* const image = reinterpret_cast<const char*>(getauxval(AT_SYSINFO_EHDR));
+  const auto* const header = reinterpret_cast<const Elf64_Ehdr*>(image);
+  const auto* const segments = reinterpret_cast<const Elf64_Phdr*>(image + header->e_phoff);
+  const Elf64_Sym* symbols = nullptr;
+  const char* names = nullptr;
+  for (int i = 0; i < header->e_phnum; ++i) {
+    if (segments[i].p_type != PT_DYNAMIC) continue;
+    const auto* entry = reinterpret_cast<const Elf64_Dyn*>(image + segments[i].p_offset);
+    for (; entry->d_tag != DT_NULL; ++entry) {
+      if (entry->d_tag == DT_SYMTAB)
+        symbols = reinterpret_cast<const Elf64_Sym*>(image + entry->d_un.d_ptr);
+      if (entry->d_tag == DT_STRTAB) names = image + entry->d_un.d_ptr;
+    }
+  }
+  // The names follow the symbols.
+  for (; symbols && reinterpret_cast<const char*>(symbols) < names; ++symbols)
+    if (names + symbols->st_name == name) return symbols->st_value;
+  return 0;
+}
+
+/// Makes one system call in a thread that is stopped at the end of another one. `instruction` is
+/// the address of one that makes system calls.
+std::int64_t inject_syscall(pid_t tid, std::uint64_t instruction, std::uint64_t number,
+                            std::uint64_t a, std::uint64_t b, std::uint64_t c) {
+  const Registers before = get_registers(tid);
+  Registers r = before;
+  r.begin_call(instruction, number);
+  r[0] = a;
+  r[1] = b;
+  r[2] = c;
+  set_registers(tid, r);
+  for (int stop = 0; stop < 2; ++stop) {  // when it begins, and when it ends
+    ptrace(PTRACE_SYSCALL, tid, 0, 0);
+    wait_for(tid, __WALL);
+  }
+  r = get_registers(tid);
+  set_registers(tid, before);
+  return static_cast<std::int64_t>(r.result());
+}
+
+/// Replaces the functions that read the clock without a system call.
+void replace_clock(pid_t tid, std::uint64_t vdso, int page_id) {
+  const std::pair<std::string, std::string> functions[] = {
+      {"clock_gettime", jump_to(page_address + code_offset)},
+      {"gettimeofday", function_that_calls(SYS_gettimeofday)},
+      {"time", function_that_calls(SYS_time)},
+      {"getrandom", function_that_calls(no_call)}};  // programs then use the system call
+  for (const auto& [name, code] : functions)
+    if (const std::uint64_t offset = offset_in_vdso(vdso_prefix + name))
+      patch(tid, vdso + offset, code);
+  const std::uint64_t instruction =
+      vdso + offset_in_vdso(vdso_prefix + "gettimeofday") + call_offset;
+  const auto mapped = inject_syscall(tid, instruction, SYS_shmat,
+                                     static_cast<std::uint64_t>(page_id), page_address, SHM_EXEC);
+  if (mapped != page_address)
+    throw std::system_error(static_cast<int>(-mapped), std::generic_category(),
+                            "sharing the clock with a node");
+}
+
+bool has_in_first_bytes(const std::string& file, std::size_t count, std::string_view text) {
+  std::string bytes(count, '\0');
+  std::ifstream(file, std::ios::binary).read(bytes.data(), std::ssize(bytes));
+  return bytes.find(text) != std::string::npos;
+}
+
+/// The note with a Go program's build id is on its first page.
+bool is_go_program(const std::string& file) {
+  return has_in_first_bytes(file, 4096, {"\4\0\0\0Go\0\0", 8});
+}
+
+/// Go before 1.22 takes random numbers from the processor's cycle counter. Makes its cputicks()
+/// return 0.
+void stop_cycle_counter(pid_t tid) {
+  if (cycle_counters.empty() || !is_go_program(fmt::format("/proc/{}/exe", tid))) return;
+  std::ifstream memory(memory_path(tid), std::ios::binary);
+  std::ifstream maps(fmt::format("/proc/{}/maps", tid));
+  for (std::string line; std::getline(maps, line);) {
+    std::uint64_t begin = 0, end = 0;
+    char dash = 0;
+    std::string permissions;
+    std::istringstream(line) >> std::hex >> begin >> dash >> end >> permissions;
+    if (permissions.find('x') == std::string::npos) continue;
+    std::string code(end - begin, '\0');
+    memory.seekg(static_cast<std::streamoff>(begin)).read(code.data(), std::ssize(code));
+    for (const auto& [counter, zero] : cycle_counters)
+      if (const std::size_t at = code.find(counter); at != std::string::npos)
+        patch(tid, begin + at, zero);
+    return;
+  }
+}
+
+/// Like fork(), but the child has namespaces of its own for process ids, so that it has the same id
+/// in each run, and for mounts.
+pid_t fork_into_namespaces() {
+  const std::string user = fmt::format("{0} {0} 1", geteuid());
+  const std::string group = fmt::format("{0} {0} 1", getegid());
+  const auto clone = [](long more) {
+    return static_cast<pid_t>(
+        syscall(SYS_clone, SIGCHLD | CLONE_NEWPID | CLONE_NEWNS | more, 0, 0, 0, 0));
+  };
+  pid_t pid = clone(0);
+  if (pid >= 0) return pid;
+  pid = clone(CLONE_NEWUSER);  // for users other than root
+  if (pid == 0) {
+    std::ofstream("/proc/self/setgroups") << "deny";
+    std::ofstream("/proc/self/gid_map") << group;
+    std::ofstream("/proc/self/uid_map") << user;
+  }
+  return pid;
+}
+
+/// Mounts the files that differ from run to run, /proc and random numbers, for this process and its
+/// children. Returns whether the system permits that.
+bool mount_private_files(const RandomPipe& random) {
+  if (mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) return false;
+  // Without this file, Abseil (in V8) times the real cycle counter, for a varying duration.
+  if (mount("tmpfs", "/sys/devices/system/cpu/cpu0", "tmpfs", 0, nullptr) == 0)
+    std::ofstream("/sys/devices/system/cpu/cpu0/tsc_freq_khz") << "3000000\n";
+  return mount("proc", "/proc", "proc", 0, nullptr) == 0 &&
+         mount(random.path.c_str(), "/dev/random", nullptr, MS_BIND, nullptr) == 0 &&
+         mount(random.path.c_str(), "/dev/urandom", nullptr, MS_BIND, nullptr) == 0;
+}
+
+/// Leaves only the variables that programs need to start, so that the same seed gives the same run
+/// in another shell. Go programs get an environment of fixed size: even the length of $PATH affects
+/// the timing of their garbage collection.
+void clean_environment(const std::string& program, const std::string& folder) {
+  // The JVM and .NET would create files in /tmp that are named after the process id, which nodes in
+  // parallel tests share.
+  std::vector<std::string> kept = {"LANG=C.UTF-8", "TZ=UTC", "TMPDIR=" + folder,
+                                   "DOTNET_EnableDiagnostics=0",
+                                   "JAVA_TOOL_OPTIONS=-XX:+PerfDisableSharedMem"};
+  std::vector<std::string> endings = {"PATH", "HOME", "ROOT", "LIB", "LIBS", "USER"};
+  if (is_go_program(program)) {
+    kept.push_back("PATH=/usr/local/bin:/usr/bin:/bin");
+    if (const char* const home = std::getenv("HOME"))
+      kept.push_back(fmt::format("HOME={:/>48}", home));  // padded with leading slashes
+    endings = {"LD_LIBRARY_PATH"};
+  }
+  for (char** variable = environ; *variable; ++variable) {
+    const std::string text = *variable;
+    const std::string name = text.substr(0, text.find('='));
+    for (const std::string& end : endings)
+      if (name.ends_with(end)) kept.push_back(text);
+  }
+  std::ranges::sort(kept);
+  clearenv();
+  for (std::string& variable : kept) putenv(strdup(variable.c_str()));
+}
+
+/// Like fork(). Nodes get different ids, as some programs name files after theirs.
+pid_t fork_with_id(pid_t id) {
+  clone_args arguments = {};
+  arguments.exit_signal = SIGCHLD;
+  arguments.set_tid = reinterpret_cast<std::uint64_t>(&id);
+  arguments.set_tid_size = 1;
+  const auto pid = static_cast<pid_t>(syscall(SYS_clone3, &arguments, sizeof arguments));
+  return pid < 0 ? fork() : pid;
+}
+
+}  // namespace
+
+std::string why_not_traced(const std::string& bin) {
+  struct stat file = {};
+  if (stat(bin.c_str(), &file) == 0 && (file.st_mode & (S_ISUID | S_ISGID)) != 0)
+    return "it is setuid or setgid, and would run without these rights; leave out --simulate";
+  if (access(memory_path(getpid()).c_str(), R_OK) != 0)
+    return "there is no /proc here: mount it (mount -t proc proc /proc), or leave out --simulate";
+  static const bool is_permitted = [] {
+    const ChildProcess child([] { return pause(); });
+    char byte = 0;
+    return ptrace(PTRACE_SEIZE, child.pid(), 0, 0) == 0 &&
+           read_memory(child.pid(), reinterpret_cast<std::uint64_t>(&byte), &byte, sizeof byte);
+  }();
+  if (is_permitted) return "";
+  return "this system does not permit ptrace(2): permit it (in Docker: --cap-add=SYS_PTRACE; "
+         "elsewhere: sysctl kernel.yama.ptrace_scope=1), or leave out --simulate";
+}
+
+std::string why_not_repeatable() {
+  static const bool is_repeatable = [] {
+    const RandomPipe random;
+    const pid_t pid = fork_into_namespaces();
+    if (pid == 0) _exit(!mount_private_files(random) || personality(ADDR_NO_RANDOMIZE) == -1);
+    return pid > 0 && wait_for(pid) == 0;
+  }();
+  if (is_repeatable) return "";
+  return "a seed may not repeat this run: nodes see the system's process ids, addresses and random "
+         "numbers, as it refuses namespaces, mounts or personality(2)";
+}
+
+RandomPipe::RandomPipe() {
+  mkfifo(path.c_str(), 0666);
+  fd = open(path.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC);
+  if (fd < 0) throw_errno("cannot create the pipe " + path.string());
+}
+
+void RandomPipe::fill(Random& random) const {
+  while (bytes_in(fd) < PIPE_BUF) {
+    std::uint64_t numbers[PIPE_BUF / 8];
+    for (std::uint64_t& number : numbers) number = random.next();
+    if (write(fd, numbers, sizeof numbers) < 0) return;
+  }
+}
+
+pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
+  const Time start = node.random.between(Time(0), max_start);
+  const Time step =
+      node.pid > 0 ? node.random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
+  *node.page = {node.page->monotonic_ns, (first_wall_clock - 1000s + step).count(), 0};
+  std::memcpy(reinterpret_cast<char*>(node.page) + code_offset, __start_eddy_clock,
+              static_cast<std::size_t>(__stop_eddy_clock - __start_eddy_clock));
+  node.status.reset();
+  node.has_program = false;
+  node.time_slice = 1s;
+  if (has_in_first_bytes(program, 1 << 20, "_ZNSt13random_device"))  // among its imported symbols
+    node.nondeterminism =
+        "uses std::random_device, which asks the processor unless it is given "
+        "\"/dev/urandom\"";
+
+  const Pipe attached = make_pipe();
+  const auto number = std::find(nodes_.begin(), nodes_.end(), &node) - nodes_.begin();
+  node.random_pipe.fill(node.random);
+  node.init = fork_into_namespaces();
+  node.pid = node.init < 0 ? fork() : node.init;
+  if (node.pid < 0) throw_errno("fork");
+  if (node.pid == 0) {
+    close(attached.write_end);
+    char byte = 0;
+    if (read(attached.read_end, &byte, 1) != 1) _exit(1);
+    if (getpid() == 1) mount_private_files(node.random_pipe);  // or see why_not_repeatable()
+    if (chdir(node.folder.c_str()) != 0) _exit(1);
+    if (getpid() == 1 && fork_with_id(static_cast<pid_t>(number + 2)) != 0) {
+      // The first process of a namespace is special to the kernel, so it only starts the node.
+      syscall(SYS_close_range, 0, ~0U, 0);
+      while (wait(nullptr) > 0) continue;
+      _exit(0);
+    }
+    clean_environment(program, node.folder);
+    personality(ADDR_NO_RANDOMIZE);
+    install_syscall_filter(node.disk != nullptr);
+    std::this_thread::sleep_for(start);
+    return 0;
+  }
+  close(attached.read_end);
+  constexpr long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
+                           PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD |
+                           PTRACE_O_EXITKILL;
+  if (ptrace(PTRACE_SEIZE, node.pid, 0, options) != 0) throw_errno("ptrace");
+  add_thread(node, node.pid, node.pid);
+  node.threads.back()->has_started = true;
+  if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
+  settle();  // or nodes that start together would race
+  close(attached.write_end);
+  return node.pid;
+}
+
+/// Called when the thread has become another program, which has not run yet.
+void Tracer::prepare_program(TracedThread& thread) {
+  const pid_t tid = thread.tid;
+  thread.node.has_program = true;
+  ptrace(PTRACE_SYSCALL, tid, 0, 0);  // to the end of execve()
+  wait_for(tid, __WALL);
+  // Above the stack pointer are the number of arguments, the arguments, 0, the environment, 0, and
+  // the auxiliary vector.
+  std::uint64_t address = get_registers(tid).stack();
+  const auto next = [&] {
+    std::uint64_t word = 0;
+    if (!read_memory(tid, address, &word, sizeof word)) throw_errno("reading a program's stack");
+    address += sizeof word;
+    return word;
+  };
+  address += 8 * (next() + 1);
+  while (next() != 0) continue;
+  for (std::uint64_t type = next(); type != AT_NULL; type = next()) {
+    const std::uint64_t value = next();
+    if (type == AT_SYSINFO_EHDR) replace_clock(tid, value, thread.node.page_id);
+    if (type == AT_RANDOM) {
+      const std::uint64_t bytes[] = {thread.node.random.next(), thread.node.random.next()};
+      write_memory(tid, value, bytes, sizeof bytes);
+    }
+  }
+  stop_cycle_counter(tid);
+}
+
+}  // namespace eddy

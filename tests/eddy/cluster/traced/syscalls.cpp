@@ -1,0 +1,547 @@
+// What happens when a thread of a node makes a system call.
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <limits.h>
+#include <linux/filter.h>
+#include <linux/futex.h>
+#include <linux/seccomp.h>
+#include <signal.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstddef>
+#include <fstream>
+
+#include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/cluster/traced/tracer.hpp"
+
+namespace eddy {
+namespace {
+
+using State = TracedThread::State;
+
+/// What the kernel returns inside when a signal interrupts a system call that it may repeat.
+constexpr std::int64_t restart_unless_handled = -514;
+
+/// Linux ends waits up to this much late (prctl(2), PR_SET_TIMERSLACK).
+constexpr Time timer_slack = 50us;
+
+/// See Tracer::end_short_sleeps().
+constexpr Time min_idle_sleep = 1ms;
+constexpr Time max_idle_sleep = 10ms;
+
+// These stop a thread when they begin.
+constexpr long stopping_calls[] = {
+    // clocks, random numbers, and the number of processors
+    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
+    SYS_sched_getaffinity,
+    // waits
+    SYS_nanosleep, SYS_clock_nanosleep, SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6,
+    SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2, SYS_futex, SYS_rt_sigtimedwait,
+    SYS_sched_yield, SYS_getpid, clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer,
+    SYS_alarm, SYS_timer_settime,
+    // may block, or wake another thread
+    SYS_read, SYS_write, SYS_readv, SYS_writev, SYS_recvfrom, SYS_recvmsg, SYS_sendto, SYS_sendmsg,
+    SYS_accept, SYS_accept4, SYS_connect, SYS_wait4, SYS_waitid, SYS_flock, SYS_pause,
+    SYS_rt_sigsuspend, SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo,
+    SYS_pidfd_send_signal, SYS_exit_group};
+constexpr long signalling_calls[] = {SYS_kill,
+                                     SYS_tkill,
+                                     SYS_tgkill,
+                                     SYS_rt_sigqueueinfo,
+                                     SYS_rt_tgsigqueueinfo,
+                                     SYS_pidfd_send_signal};
+// These wait for a socket, which may have a timeout.
+constexpr long sending_calls[] = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_connect};
+constexpr long receiving_calls[] = {SYS_read,    SYS_readv,  SYS_recvfrom,
+                                    SYS_recvmsg, SYS_accept, SYS_accept4};
+// These wait for files, and return 0 after their timeout.
+constexpr long polling_calls[] = {SYS_poll,       SYS_ppoll,       SYS_select,      SYS_pselect6,
+                                  SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2};
+
+constexpr Time max_sync = 5ms;
+
+bool is_wall_clock(std::uint64_t id) {
+  return id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
+}
+
+/// Reads a timespec, or a timeval if the unit is 1 us.
+Time read_time(pid_t tid, std::uint64_t address, Time unit = Time(1)) {
+  std::int64_t parts[2] = {};
+  read_memory(tid, address, parts, sizeof parts);
+  if (parts[0] >= Time::max() / 1s) return Time::max();
+  return parts[0] * 1s + parts[1] * unit;
+}
+
+void write_time(pid_t tid, std::uint64_t address, Time time, Time unit = Time(1)) {
+  const std::int64_t parts[2] = {time / 1s, time % 1s / unit};
+  if (address != 0) write_memory(tid, address, parts, sizeof parts);
+}
+
+/// Sets the kernel's timer, and waits until it has gone off. Returns false if the process has
+/// closed the file.
+bool set_timer_file(std::pair<pid_t, int> id, Time time) {
+  const auto process = static_cast<int>(syscall(SYS_pidfd_open, id.first, 0));
+  const auto file = static_cast<int>(syscall(SYS_pidfd_getfd, process, id.second, 0));
+  close(process);
+  itimerspec setting = {{0, 0}, {0, time.count()}};
+  const bool is_timer = timerfd_settime(file, 0, &setting, nullptr) == 0;
+  while (is_timer && setting.it_value.tv_nsec != 0) timerfd_gettime(file, &setting);
+  close(file);
+  return is_timer;
+}
+
+Time sum(Time a, Time b) {
+  return b > Time::max() - a ? Time::max() : a + b;
+}
+
+}  // namespace
+
+void install_syscall_filter(bool has_disk) {
+  std::vector<sock_filter> filter;
+  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
+    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
+                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
+  };
+  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
+  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
+  const auto end_if_call = [&](long number, std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(number), 0, 1);
+    end(action);
+  };
+  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
+                                   std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
+    load(offsetof(seccomp_data, args) + 8 * index);
+    add(BPF_JMP | test | BPF_K, value, 0, 1);
+    end(action);
+    load(offsetof(seccomp_data, nr));
+  };
+  load(offsetof(seccomp_data, nr));
+  // A poll for events that does not wait needs no stop.
+  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
+    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
+  for (const long call : stopping_calls) end_if_call(call, SECCOMP_RET_TRACE);
+  const struct {
+    long call;
+    std::size_t index, value;
+  } calls_with_argument[] = {
+      // may make standard input another file, or change whether reading it waits
+      {SYS_close, 0, STDIN_FILENO},
+      {SYS_dup2, 1, STDIN_FILENO},
+      {SYS_dup3, 1, STDIN_FILENO},
+      {SYS_fcntl, 1, F_SETFL},
+      {SYS_ioctl, 1, FIONBIO},
+      // wait for a lock
+      {SYS_fcntl, 1, F_SETLKW},
+      {SYS_fcntl, 1, F_OFD_SETLKW},
+      // limit later waits
+      {SYS_setsockopt, 2, SO_RCVTIMEO},
+      {SYS_setsockopt, 2, SO_SNDTIMEO}};
+  for (const auto& [call, index, value] : calls_with_argument)
+    end_if_argument(call, index, BPF_JEQ, value, SECCOMP_RET_TRACE);
+  for (const long call : syncing_calls)  // without a disk they succeed, without any effect
+    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
+  for (const long call : file_changing_calls) end_if_call(call, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
+  if (has_disk) {
+    for (const long call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
+  }
+  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
+  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
+  end(SECCOMP_RET_ALLOW);
+  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
+      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
+    throw_errno("seccomp");
+}
+
+void Tracer::begin_syscall(TracedThread& thread) {
+  TracedNode& node = thread.node;
+  const pid_t tid = thread.tid;
+  Registers r = get_registers(tid);
+  if (std::exchange(thread.syscall, r.call()) != SYS_nanosleep) thread.idle_sleep = Time(0);
+  if (begin_file_call(thread, r)) return;
+  const Time now = clock_of(node);
+  const auto clock = [&](std::uint64_t id) {
+    return is_wall_clock(id) ? now + Time(node.page->wall_offset_ns) : now;
+  };
+  const auto after_ms = [&](std::uint64_t ms) { return now + static_cast<int>(ms) * 1ms; };
+  const auto after = [&](std::uint64_t address, Time unit = Time(1)) {
+    return sum(now, read_time(tid, address, unit));
+  };
+  const auto at = [&](std::uint64_t address, std::uint64_t id) {
+    const Time time = read_time(tid, address);
+    return time == Time::max() ? time : time - clock(id) + now;
+  };
+  const std::int64_t next_poll = std::exchange(thread.polls, 0) + 1;
+
+  Time end = Time::max();
+  unsigned long long* timeout = nullptr;  // the argument that limits the wait
+  std::uint64_t endless = 0;              // its value for no limit
+  switch (thread.syscall) {
+    case SYS_clock_gettime:
+      write_time(tid, r[1], clock(r[0]));
+      return complete_call(thread, r, 0);
+    case SYS_gettimeofday:
+      write_time(tid, r[0], clock(CLOCK_REALTIME), 1us);
+      return complete_call(thread, r, 0);
+    case SYS_time: {
+      const std::int64_t seconds = clock(CLOCK_REALTIME) / 1s;
+      if (r[0] != 0) write_memory(tid, r[0], &seconds, sizeof seconds);
+      return complete_call(thread, r, seconds);
+    }
+    case SYS_getrusage: {  // the real use of the processor differs from run to run
+      const rusage none = {};
+      write_memory(tid, r[1], &none, sizeof none);
+      return complete_call(thread, r, 0);
+    }
+    case SYS_getrandom: {
+      std::string bytes(std::min<std::size_t>(r[1], 1 << 20), '\0');
+      for (char& byte : bytes) byte = static_cast<char>(node.random.next() >> 32);
+      write_memory(tid, r[0], bytes.data(), bytes.size());
+      return complete_call(thread, r, static_cast<std::int64_t>(bytes.size()));
+    }
+    case SYS_sched_getaffinity: {  // Go and Java start as many threads as there are processors
+      const std::uint64_t two_processors = 3;
+      write_memory(tid, r[2], &two_processors, sizeof two_processors);
+      return complete_call(thread, r, sizeof two_processors);
+    }
+    case SYS_sched_yield:
+    case clock_call:
+      thread.polls = next_poll;
+      return complete_call(thread, r, 0);
+    case SYS_exit_group:
+      return run_to_exit(thread);
+    case SYS_getpid:  // Ruby makes no other call while it busy-waits for a mutex
+      thread.polls = std::min<std::int64_t>(next_poll, 250);  // others call it while they work
+      return hold(thread);
+    case SYS_fcntl:
+      if (r[1] == F_SETLKW || r[1] == F_OFD_SETLKW) break;
+      [[fallthrough]];
+    case SYS_ioctl:
+      if (r[0] != STDIN_FILENO) return hold(thread);
+      [[fallthrough]];
+    case SYS_close:
+    case SYS_dup2:
+    case SYS_dup3:
+      if (node.has_program) node.other_inputs.insert(thread.pid);
+      return hold(thread);
+    case SYS_setsockopt:
+      if (r[1] != SOL_SOCKET) return hold(thread);
+      socket_timeouts_[{file_of(thread, r[0]), r[2]}] = read_time(tid, r[3], 1us);
+      return complete_call(thread, r, 0);
+    case SYS_readv:
+      node.random_pipe.fill(node.random);
+      break;
+    case SYS_read:
+      if (r[0] > STDERR_FILENO) node.random_pipe.fill(node.random);
+      if (r[0] != STDIN_FILENO || node.other_inputs.contains(thread.pid)) break;
+      return node.host.has_read_all() ? set_state(thread, State::parked) : hold(thread);
+    case SYS_write:
+    case SYS_writev:
+      if (r[0] > STDERR_FILENO) break;
+      ++node.prints;
+      if (thread.syscall == SYS_writev || r[2] > PIPE_BUF) break;
+      return hold(thread);  // others may run before it, but nobody waits for its end
+    case SYS_timer_settime:
+      if (read_time(tid, r[2] + sizeof(timespec)) > Time(0))
+        node.nondeterminism = "uses timer_create(2), whose timers run in real time";
+      break;
+    case SYS_setitimer:
+      if (r[0] != ITIMER_REAL) break;
+      [[fallthrough]];
+    case SYS_timerfd_settime:
+    case SYS_alarm:
+      return set_alarm(thread, r);
+    case SYS_fsync:
+    case SYS_fdatasync:
+    case SYS_msync:
+    case SYS_sync:
+    case SYS_syncfs:
+      return park(thread, r, now + node.random.between(Time(0), max_sync));
+    case SYS_nanosleep:
+    case SYS_clock_nanosleep:
+      if (thread.syscall == SYS_nanosleep)
+        end = after(r[0]);
+      else
+        end = r[1] & TIMER_ABSTIME ? at(r[2], r[0]) : after(r[2]);
+      park(thread, r, end);
+      if (end >= now + min_idle_sleep) return;
+      if (end >= now + timer_slack) thread.idle_sleep = Time(0);
+      thread.idle_sleep = std::clamp(4 * thread.idle_sleep, min_idle_sleep, max_idle_sleep);
+      thread.short_sleep = std::exchange(thread.deadline, now + thread.idle_sleep);
+      return;
+    case SYS_poll:
+      timeout = &r[2];
+      endless = ~0ULL;
+      if (static_cast<int>(r[2]) >= 0) end = after_ms(r[2]);
+      break;
+    case SYS_epoll_wait:
+    case SYS_epoll_pwait:
+      timeout = &r[3];
+      endless = ~0ULL;
+      if (static_cast<int>(r[3]) >= 0) end = after_ms(r[3]);
+      break;
+    case SYS_ppoll:
+    case SYS_rt_sigtimedwait:
+      timeout = &r[2];
+      if (r[2] != 0) end = after(r[2]);
+      break;
+    case SYS_epoll_pwait2:
+      timeout = &r[3];
+      if (r[3] != 0) end = after(r[3]);
+      break;
+    case SYS_select:
+    case SYS_pselect6:
+      timeout = &r[4];
+      if (r[4] != 0) end = after(r[4], thread.syscall == SYS_select ? Time(1us) : Time(1));
+      break;
+    case SYS_futex: {
+      const auto operation = r[1] & FUTEX_CMD_MASK;
+      const bool inherits_priority =
+          operation == FUTEX_LOCK_PI || operation == FUTEX_LOCK_PI2 || operation == FUTEX_UNLOCK_PI;
+      if (r[3] != 0 && operation == FUTEX_WAIT) end = after(r[3]);
+      const bool has_deadline =
+          operation == FUTEX_WAIT_BITSET || (inherits_priority && operation != FUTEX_UNLOCK_PI);
+      if (r[3] != 0 && has_deadline) {
+        const bool wall = r[1] & FUTEX_CLOCK_REALTIME || operation == FUTEX_LOCK_PI;
+        end = at(r[3], wall ? CLOCK_REALTIME : CLOCK_MONOTONIC);
+      }
+      if (r[1] & FUTEX_PRIVATE_FLAG && !inherits_priority) return emulate_futex(thread, r, end);
+      if (end <= now) return complete_call(thread, r, -ETIMEDOUT);
+      timeout = &r[3];
+      break;
+    }
+    default:
+      break;
+  }
+  const bool sends = is_among(sending_calls, thread.syscall);
+  if (!socket_timeouts_.empty() && (sends || is_among(receiving_calls, thread.syscall))) {
+    const auto limit =
+        socket_timeouts_.find({file_of(thread, r[0]), sends ? SO_SNDTIMEO : SO_RCVTIMEO});
+    if (limit != socket_timeouts_.end() && limit->second > Time(0)) {
+      end = now + limit->second;
+      timeout = &r[0];  // stays the same
+      endless = r[0];
+    }
+  }
+  if (timeout && end <= now) thread.polls = next_poll;
+  // Endless waits, too: in a traced thread even ignored signals interrupt them, and end_syscall()
+  // then repeats them.
+  if (timeout && end > now && (end < Time::max() || thread.syscall != SYS_futex)) {
+    thread.registers = r;
+    thread.rewritten = true;
+    thread.deadline = std::min(late(node, end), thread.interrupted_deadline);
+    *timeout = endless;
+    set_registers(tid, r);
+  }
+  thread.interrupted_deadline = Time::max();
+  resume(thread, Until::end_of_syscall);
+}
+
+void Tracer::end_syscall(TracedThread& thread) {
+  if (std::exchange(thread.rewritten, false)) {
+    Registers& r = thread.registers;
+    auto result = static_cast<std::int64_t>(get_registers(thread.tid).result());
+    const bool interrupted = result == -EINTR || (result <= -512 && result >= -516);
+    if (interrupted && thread.timed_out) {
+      result = thread.syscall == SYS_futex               ? -ETIMEDOUT
+               : is_among(polling_calls, thread.syscall) ? 0
+                                                         : -EAGAIN;
+      if (thread.syscall == SYS_select || thread.syscall == SYS_pselect6) {
+        const std::string empty_set((r[0] + 63) / 64 * 8, '\0');
+        for (const std::uint64_t set : {r[1], r[2], r[3]})
+          if (set != 0) write_memory(thread.tid, set, empty_set.data(), empty_set.size());
+      }
+    } else if (interrupted) {
+      result = restart_unless_handled;
+      thread.interrupted_deadline = thread.deadline;
+    }
+    r.result() = static_cast<std::uint64_t>(result);
+    set_registers(thread.tid, r);
+  }
+  if (thread.syscall == SYS_timerfd_create)  // the program has closed an earlier one
+    alarms_.erase({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
+  update_disk(thread);
+  thread.deadline = Time::max();
+  thread.in_vfork = thread.timed_out = false;
+  if (is_among(signalling_calls, thread.syscall)) {
+    find_killed(thread.node);
+    interrupt_parked(thread.node);
+  }
+  hold(thread);
+}
+
+/// Ends the system call with this result, without the kernel.
+void Tracer::complete_call(TracedThread& thread, Registers& r, std::int64_t result) {
+  r.skip_call(thread.tid);
+  r.result() = static_cast<std::uint64_t>(result);
+  set_registers(thread.tid, r);
+  hold(thread);
+}
+
+/// When a wait that should end at that time really does.
+Time Tracer::late(TracedNode& node, Time end) {
+  return sum(end, lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
+}
+
+void Tracer::park(TracedThread& thread, const Registers& registers, Time end) {
+  thread.registers = registers;
+  thread.deadline = late(thread.node, end);
+  set_state(thread, State::parked);
+}
+
+void Tracer::unpark(TracedThread& thread, std::int64_t result) {
+  thread.futex = 0;
+  std::erase(futex_waiters_, &thread);
+  complete_call(thread, thread.registers, result);
+}
+
+/// Futexes within one process are emulated, as the kernel would not report which threads it woke.
+void Tracer::emulate_futex(TracedThread& thread, Registers& r, Time end) {
+  const auto operation = r[1] & FUTEX_CMD_MASK;
+  const bool waits = operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET;
+  const bool requeues = operation == FUTEX_REQUEUE || operation == FUTEX_CMP_REQUEUE;
+  const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
+  const auto bits = has_bits ? static_cast<std::uint32_t>(r[5]) : ~0U;
+  if (operation == FUTEX_WAKE_OP) return complete_call(thread, r, -ENOSYS);
+  if (waits || operation == FUTEX_CMP_REQUEUE) {
+    std::uint32_t value = 0;
+    if (!read_memory(thread.tid, r[0], &value, sizeof value))
+      return complete_call(thread, r, -EFAULT);
+    if (value != static_cast<std::uint32_t>(waits ? r[2] : r[5]))
+      return complete_call(thread, r, -EAGAIN);
+  }
+  if (waits) {
+    if (end <= clock_of(thread.node)) return complete_call(thread, r, -ETIMEDOUT);
+    thread.futex = r[0];
+    thread.futex_bits = bits;
+    futex_waiters_.push_back(&thread);
+    return park(thread, r, end);
+  }
+  const auto to_wake = static_cast<std::int64_t>(static_cast<int>(r[2]));
+  const auto to_move = requeues ? static_cast<std::int64_t>(static_cast<int>(r[3])) : 0;
+  std::int64_t count = 0;
+  for (TracedThread* const waiter : std::vector(futex_waiters_)) {
+    if (waiter->pid != thread.pid || waiter->futex != r[0] || !(waiter->futex_bits & bits))
+      continue;
+    if (count >= to_wake + to_move) break;
+    if (count++ < to_wake)
+      unpark(*waiter, 0);
+    else
+      waiter->futex = r[4];
+  }
+  complete_call(thread, r, count);
+}
+
+/// Ends the waits of parked threads that a signal interrupts.
+void Tracer::interrupt_parked(TracedNode& node) {
+  std::set<pid_t> interrupted;  // a signal to a process interrupts only one of its threads
+  for (const auto& thread : node.threads) {
+    if (thread->state != State::parked || is_among(syncing_calls, thread->syscall)) continue;
+    SignalSets signals(thread->tid);
+    if (interrupted.contains(thread->pid)) signals.shared = 0;
+    if (signals.effective() == 0) continue;
+    interrupted.insert(thread->pid);
+    if (thread->syscall == SYS_read) {
+      resume(*thread, Until::end_of_syscall);
+      continue;
+    }
+    Registers& r = thread->registers;
+    const Time left = thread->deadline - clock_of(node);
+    if (thread->syscall == SYS_nanosleep) write_time(thread->tid, r[1], left);
+    if (thread->syscall == SYS_clock_nanosleep && !(r[1] & TIMER_ABSTIME))
+      write_time(thread->tid, r[3], left);
+    unpark(*thread, -EINTR);
+  }
+}
+
+void Tracer::offer_input(TracedNode& node) {
+  wake_soon(node);
+  end_short_sleeps(node);
+  for (const auto& thread : node.threads) {  // that poll or busy-wait for input
+    thread->backoff = Time(0);
+    if (thread->state == State::ready &&
+        (std::exchange(thread->polls, 0) > 0 || thread->was_preempted))
+      hold(*thread);
+  }
+  for (const auto& thread : node.threads)
+    if (thread->state == State::parked && thread->syscall == SYS_read) return hold(*thread);
+}
+
+std::uint64_t SignalSets::effective() const {
+  std::uint64_t without_effect = 0;
+  for (const int signal : {SIGCHLD, SIGURG, SIGWINCH, SIGCONT})
+    without_effect |= 1ULL << (signal - 1);
+  return (pending | shared) & ~blocked & ~ignored & (caught | ~without_effect);
+}
+
+/// timerfd_settime, setitimer and alarm. The kernel's own timer stays off until it is due.
+void Tracer::set_alarm(TracedThread& thread, Registers& r) {
+  TracedNode& node = thread.node;
+  const bool is_file = thread.syscall == SYS_timerfd_settime;
+  const bool is_alarm = thread.syscall == SYS_alarm;
+  const Time unit = is_file ? Time(1) : Time(1us);
+  const std::uint64_t setting = is_file ? r[2] : r[1];  // the interval, then the first time
+  const std::uint64_t old_setting = is_file ? r[3] : is_alarm ? 0 : r[2];
+  const Time first =
+      is_alarm ? static_cast<std::int64_t>(r[0]) * 1s : read_time(thread.tid, setting + 16, unit);
+  const Time interval = is_alarm ? Time(0) : read_time(thread.tid, setting, unit);
+  const Time now = clock_of(node);
+
+  const AlarmId id = {thread.pid, is_file ? static_cast<int>(r[0]) : -1};
+  Time left{0};
+  Time old_interval{0};
+  if (const auto old = alarms_.extract(id)) {
+    left = std::max(old.mapped().deadline - now, Time(1));
+    old_interval = old.mapped().interval;
+  }
+  write_time(thread.tid, old_setting, old_interval, unit);
+  if (old_setting != 0) write_time(thread.tid, old_setting + 16, left, unit);
+  Time deadline = now + first;
+  if (is_file) {
+    set_timer_file(id, Time(0));  // an earlier end may be unread
+    if (r[1] & TFD_TIMER_ABSTIME) {
+      std::uint64_t clock = CLOCK_MONOTONIC;
+      std::ifstream info(fmt::format("/proc/{}/fdinfo/{}", thread.pid, id.second));
+      for (std::string word; info >> word;)
+        if (word == "clockid:") info >> clock;
+      deadline = is_wall_clock(clock) ? first - Time(node.page->wall_offset_ns) : first;
+    }
+  }
+  if (first > Time(0)) alarms_[id] = {&node, deadline, interval};
+  complete_call(thread, r, is_alarm ? (left + 1s - Time(1)) / 1s : 0);
+}
+
+void Tracer::fire_alarm(AlarmId id) {
+  Alarm& alarm = alarms_.at(id);
+  TracedNode& node = *alarm.node;
+  wake_soon(node);
+  if (id.second < 0) {
+    ::kill(id.first, SIGALRM);
+    interrupt_parked(node);
+  } else if (!set_timer_file(id, Time(1))) {
+    alarms_.erase(id);
+    return;
+  }
+  if (alarm.interval > Time(0))
+    alarm.deadline += alarm.interval;
+  else
+    alarms_.erase(id);
+}
+
+}  // namespace eddy

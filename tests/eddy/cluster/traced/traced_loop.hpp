@@ -1,0 +1,32 @@
+#pragma once
+
+#include "tests/eddy/cluster/choices.hpp"
+#include "tests/eddy/cluster/node_host.hpp"
+
+namespace eddy {
+
+/// Virtual time for nodes that are processes. It jumps whenever all of them wait. Everything must
+/// happen in the thread that made the loop.
+class TracedLoop : public PollLoop {
+ public:
+  /// `command` is the program's absolute path and its arguments. The loop must outlive the host.
+  virtual std::unique_ptr<NodeHost> make_host(std::vector<std::string> command,
+                                              const std::string& id, const NodeLog::Options& log,
+                                              NodeHost::OnMessage on_message) = 0;
+
+  /// Called every few real milliseconds while a thread of a node computes; may be null.
+  std::function<void(const std::string& node)> on_computing;
+};
+
+/// Requires Linux on x86-64 or 64-bit ARM. `lateness` is how late the nodes' waits end, as on a
+/// busy machine. NodeHost::lose_unsynced() needs `power_fails`.
+std::unique_ptr<TracedLoop> make_traced_loop(std::uint64_t seed, Latency lateness,
+                                             bool power_fails);
+
+/// Why this program cannot run in a TracedLoop here, and what to do instead; empty if it can.
+std::string why_not_traced(const std::string& bin);
+
+/// Why two runs may differ on this system although they have the same seed; empty if they do not.
+std::string why_not_repeatable();
+
+}  // namespace eddy

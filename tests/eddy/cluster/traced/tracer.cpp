@@ -1,0 +1,563 @@
+#include "tests/eddy/cluster/traced/tracer.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <signal.h>
+#include <sys/ptrace.h>
+#include <sys/shm.h>
+#include <sys/time.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <ctime>
+#include <fstream>
+
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/os.hpp"
+
+namespace eddy {
+namespace {
+
+using State = TracedThread::State;
+
+/// How often the tracer checks a thread that does not stop. The first checks of a thread that has
+/// busy-waited before come sooner, as it probably does so again.
+constexpr Time check_interval = 4ms;
+constexpr Time min_check_interval = 100us;
+
+/// The CPU time after which a node fails if all its threads do nothing but compute.
+constexpr Time max_cpu = 5s;
+/// How many instructions the tracer follows to find out whether a loop makes progress.
+constexpr int max_loop_steps = 3000;
+/// A thread that busy-waits is held for longer and longer, until it makes progress or its node has
+/// input.
+constexpr Time min_backoff = 100us;
+constexpr Time max_backoff = 50ms;
+
+/// What a thread needs between two stops, and what it needs to wake up.
+constexpr Time max_step = 2us;
+constexpr Time max_wake = 10us;
+/// Not every system call that can wake a thread stops the one that makes it. Such a wake-up is
+/// noticed after this time.
+constexpr Time max_unnoticed = 1ms;
+
+/// A thread that writes something sometimes loses its processor for a while, as on a real machine.
+/// Without that, races whose window takes no virtual time (to log a value that was read before it
+/// is changed) would hide.
+constexpr std::uint64_t writes_per_preemption = 500;
+constexpr Time max_preemption = 20ms;
+
+/// A node that has printed this often without ever being idle would keep eddy busy for hours. From
+/// then on, each print takes a little longer than the one before.
+constexpr int max_fast_prints = 50'000;
+constexpr Time print_backoff{10};
+
+bool is_printing(const TracedThread& thread) {
+  return thread.syscall == SYS_write || thread.syscall == SYS_writev;
+}
+
+/// Interrupts the tracer's waits with SIGALRM: after this time, and then at regular intervals.
+void check_after(Time first) {
+  const itimerval timer = {{0, check_interval / 1us}, {0, first / 1us}};
+  setitimer(ITIMER_REAL, &timer, nullptr);
+}
+
+Time cpu_time(pid_t pid) {
+  clockid_t clock = {};
+  timespec used = {};
+  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &used);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
+}
+
+/// The general and the floating-point registers.
+std::string register_state(pid_t tid) {
+  std::string floating(1024, '\0');
+  iovec data = {floating.data(), floating.size()};
+  ptrace(PTRACE_GETREGSET, tid, NT_PRFPREG, &data);
+  return bytes_of(get_registers(tid)) + floating;
+}
+
+std::string read_start(int fd) {
+  char text[512] = {};
+  const ssize_t size = pread(fd, text, sizeof text, 0);
+  return {text, size > 0 ? static_cast<std::size_t>(size) : 0};
+}
+
+/// As in /proc/TID/stat: S for a thread that sleeps, t for one that the tracer holds.
+char state_letter(const TracedThread& thread) {
+  const std::string stat = read_start(thread.stat_fd);
+  const std::size_t name_end = stat.rfind(')');
+  return name_end + 2 < stat.size() ? stat[name_end + 2] : 'R';
+}
+
+/// Whether the thread sleeps until something wakes it, or has ended and waits for the others of its
+/// process. A running thread has the letter S, too, while the kernel finds out whether it has to
+/// sleep. Only the other file tells them apart.
+bool sleeps(const TracedThread& thread) {
+  if (read_start(thread.syscall_fd).starts_with("running")) return false;
+  const char state = state_letter(thread);
+  return state == 'S' || state == 'Z' || (state == 'D' && thread.in_vfork);
+}
+
+}  // namespace
+
+TracedNode::TracedNode(ProcessHost& its_host, Random seed)
+    : host(its_host),
+      random(seed),
+      page_id(shmget(IPC_PRIVATE, sizeof(ClockPage), IPC_CREAT | 0700)) {
+  void* const memory = shmat(page_id, nullptr, 0);
+  if (memory == reinterpret_cast<void*>(-1)) throw_errno("shmat");
+  shmctl(page_id, IPC_RMID, nullptr);  // it lives on until nobody uses it
+  page = static_cast<ClockPage*>(memory);
+}
+
+TracedNode::~TracedNode() {
+  shmdt(page);
+}
+
+Tracer::Tracer(std::uint64_t seed, Latency lateness, bool power_fails)
+    : random_(seed), lateness_(lateness), power_fails_(power_fails) {
+  sched_getaffinity(0, sizeof processors_before_, &processors_before_);
+  cpu_set_t only;
+  CPU_ZERO(&only);
+  CPU_SET(static_cast<std::size_t>(sched_getcpu()), &only);
+  sched_setaffinity(0, sizeof only, &only);
+
+  struct sigaction interrupt_waits = {};
+  interrupt_waits.sa_handler = [](int) {};
+  sigaction(SIGALRM, &interrupt_waits, nullptr);
+  check_after(check_interval);
+}
+
+Tracer::~Tracer() {
+  const itimerval off = {};
+  setitimer(ITIMER_REAL, &off, nullptr);
+  sched_setaffinity(0, sizeof processors_before_, &processors_before_);
+}
+
+void Tracer::kill(TracedNode& node) {
+  kills_ = true;
+  std::set<pid_t> pids;
+  for (const auto& thread : node.threads) pids.insert(thread->pid);
+  for (const pid_t pid : pids) ::kill(pid, SIGKILL);
+  for (const auto& thread : node.threads) set_state(*thread, State::running);
+  while (!node.threads.empty())
+    if (!take_stop(0) && errno != EINTR) throw_errno("waitpid");
+  kills_ = false;
+}
+
+/// Lets threads run until a node may have written something or has ended, or a timer is due.
+void Tracer::turn() {
+  const Time timer = timers_.next_due().value_or(Time::max());
+  for (Due due = find_due(); due.time <= timer && due.time < Time::max(); due = find_due()) {
+    now_ = std::max(now_, due.time);
+    if (due.thread)
+      run_thread(*due.thread);
+    else if (due.alarm.first != 0)
+      fire_alarm(due.alarm);
+    else if (due.node->next_wake <= now_)
+      wake(*due.node);
+    settle();
+    if (due.thread || due.alarm.first != 0) continue;
+    due.node->next_read = Time::max();
+    for (const int fd : ready_files(Time(0))) call_back(fd);
+    return;
+  }
+  now_ = std::max(now_, next_timer());
+  timers_.pop_due(timer)();
+}
+
+Tracer::Due Tracer::find_due() const {
+  Due due;
+  for (TracedNode* const node : nodes_) {
+    const Time next = std::min(node->next_wake, node->next_read);
+    if (next < due.time) due = {next, node};
+    if (node->paused) continue;
+    TracedThread* first = nullptr;
+    for (const auto& thread : node->threads)
+      if (thread->deadline < (first ? first->deadline : Time::max())) first = thread.get();
+    if (!first) continue;
+    if (const Time time = node->clock.when(first->deadline); time < due.time)
+      due = {time, node, first};
+  }
+  for (const auto& [id, alarm] : alarms_)
+    if (const Time time = alarm.node->clock.when(alarm.deadline);
+        time < due.time && !alarm.node->paused)
+      due = {time, alarm.node, nullptr, id};
+  return due;
+}
+
+void Tracer::run_thread(TracedThread& thread) {
+  thread.deadline = thread.short_sleep = Time::max();
+  if (thread.state == State::ready) return resume(thread, Until::next_stop);
+  if (thread.state == State::parked) {
+    update_disk(thread);
+    return unpark(thread, thread.futex ? -ETIMEDOUT : 0);
+  }
+  thread.timed_out = true;
+  if (!end_sleep(thread)) ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
+}
+
+void Tracer::wake_soon(TracedNode& node) {
+  // A read that has been woken must end now, or it might return what is written next, too.
+  for (const auto& thread : node.threads)
+    if (thread->state == State::asleep && thread->stops_after_call)
+      while (read_start(thread->syscall_fd).starts_with("running")) sched_yield();
+  node.next_wake = std::min(node.next_wake, now_ + node.random.between(Time(0), max_wake));
+}
+
+/// Lets threads run to the end of their system calls if these no longer wait.
+void Tracer::wake(TracedNode& node) {
+  node.next_wake = Time::max();
+  const auto is_busy = [](const auto& thread) {
+    return thread->state == State::ready ||
+           (thread->state == State::asleep && is_printing(*thread));
+  };
+  if (std::ranges::none_of(node.threads, is_busy)) node.prints = 0;
+  for (std::size_t i = 0; i < node.threads.size(); ++i) {
+    TracedThread& thread = *node.threads[i];
+    if (thread.state != State::asleep) continue;
+    if (!early_stops_.contains(thread.tid) && sleeps(thread)) continue;
+    end_sleep(thread);
+    settle();
+  }
+}
+
+/// Returns whether the thread has stopped since it fell asleep.
+bool Tracer::end_sleep(TracedThread& thread) {
+  set_state(thread, State::running);
+  const auto stop = early_stops_.extract(thread.tid);
+  if (stop) handle_stop(thread, stop.mapped());
+  return !stop.empty();
+}
+
+/// Returns when no thread runs.
+void Tracer::settle() {
+  while (!running_.empty()) {
+    TracedThread& thread = *running_.front();
+    if (thread.stops_after_call)
+      sched_yield();
+    else if (thread.busy_waits)
+      check_after(std::clamp(thread.computed, min_check_interval, check_interval));
+    if (take_stop(thread.stops_after_call ? WNOHANG : 0)) continue;
+    if (!thread.stops_after_call && errno != EINTR) throw_errno("waitpid");
+    if (is_interrupted() && !kills_) throw Interrupted();
+    if (!sleeps(thread)) {
+      if (!thread.stops_after_call) check_running(thread);
+    } else if (!take_stop(WNOHANG)) {  // it has not just ended
+      set_state(thread, State::asleep);
+    }
+  }
+}
+
+/// Returns whether there was a stop. A thread that wakes up in the kernel may stop at any time
+/// while another one runs. Its stop is handled in wake(), or runs with the same seed would differ.
+bool Tracer::take_stop(int options) {
+  int status = 0;
+  const pid_t tid = waitpid(-1, &status, __WALL | options);
+  if (tid <= 0) return false;
+  if (status >> 16 == PTRACE_EVENT_EXEC) follow_exec(tid);
+  TracedThread* const thread = find_thread(tid);
+  if (thread && (thread->state != State::asleep || !WIFSTOPPED(status)))
+    handle_stop(*thread, status);
+  else if (WIFSTOPPED(status))
+    early_stops_[tid] = status;
+  return true;
+}
+
+/// The thread that calls execve() takes the place, and the id, of its process's first thread.
+void Tracer::follow_exec(pid_t tid) {
+  unsigned long former = 0;
+  ptrace(PTRACE_GETEVENTMSG, tid, 0, &former);
+  TracedThread* const thread = find_thread(static_cast<pid_t>(former));
+  if (!thread || thread->tid == tid) return;
+  TracedNode& node = thread->node;
+  forget(*thread);
+  forget(*find_thread(tid));
+  add_thread(node, tid, tid);
+  node.threads.back()->has_started = true;
+}
+
+/// Called from time to time while a thread runs without a stop.
+void Tracer::check_running(TracedThread& thread) {
+  const Time cpu = cpu_time(thread.pid);
+  const Time used = cpu - std::exchange(cpu_at_last_check_, cpu);
+  const bool is_new = std::exchange(stops_at_last_check_, stops_) != stops_;
+  if (is_new || used < min_check_interval / 2) return;  // others may have had the processor
+  Time& slice = thread.node.time_slice;
+  const bool uses_it_up = thread.computed < slice && thread.computed + used >= slice;
+  if (uses_it_up && thread.node.threads.size() > 1) slice /= 4;
+  thread.computed += used;
+  if (on_computing) on_computing(thread.node.host.id());
+  ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
+}
+
+/// Preempts a thread that busy-waits, or that has used up its time slice. Any other one goes on
+/// undisturbed, because the moment of this interrupt differs from run to run.
+void Tracer::interrupt(TracedThread& thread) {
+  TracedNode& node = thread.node;
+  const bool reads_clock = std::exchange(thread.polls, node.page->polls) != node.page->polls;
+  if (thread.computed == Time(0) || reads_clock) return let_run(thread);  // it will stop by itself
+  const bool all_compute =
+      std::ranges::all_of(node.threads, [](const auto& each) { return each->computed > Time(0); });
+  if (all_compute && thread.computed > max_cpu)
+    node.host.fail("computes",
+                   fmt::format("computes without end: {} s of CPU time without a system "
+                               "call that waits (if it needs more, leave out --simulate)",
+                               max_cpu / 1s));
+  if (node.threads.size() == 1) return let_run(thread);
+  // A long computation must not take longer than in reality.
+  if (thread.computed >= node.time_slice)
+    return preempt(thread, thread.computed > check_interval ? check_interval : max_backoff);
+  if (thread.was_preempted && !all_compute)  // waiting does not use up the time slice
+    thread.computed = std::min(thread.computed, check_interval);
+  // Stepping is slow, so it needs a reason to suspect a loop.
+  const bool repeats = !thread.seen.insert(register_state(thread.tid)).second;
+  if (repeats || thread.busy_waits) return step_through_loop(thread);
+  let_run(thread);
+}
+
+/// Preempts the thread if its registers cycle through the same states: then it waits for another
+/// thread. It stops in the smallest of these states, so others find the same in each run.
+void Tracer::step_through_loop(TracedThread& thread) {
+  ++stops_;  // the steps do not count as its CPU time
+  std::set<std::string> states;
+  for (int step = 1, last_new = 0; step <= max_loop_steps; ++step) {
+    ptrace(PTRACE_SINGLESTEP, thread.tid, 0, 0);
+    const int status = wait_for(thread.tid, __WALL);
+    if (!WIFSTOPPED(status) || status >> 8 != SIGTRAP) return handle_stop(thread, status);
+    const auto [state, is_new] = states.insert(register_state(thread.tid));
+    if (is_new) last_new = step;
+    if (step > 2 * last_new && state == states.begin()) return preempt(thread, max_backoff);
+  }
+  thread.busy_waits = thread.was_preempted = false;
+  thread.seen.clear();
+  let_run(thread);
+}
+
+void Tracer::preempt(TracedThread& thread, Time max_pause) {
+  thread.busy_waits = thread.was_preempted = true;
+  thread.node.nondeterminism = "busy-waited, or computed for long, until eddy preempted it";
+  ++stops_;  // another process may run next, which has used other CPU time
+  thread.backoff = std::min(std::max(4 * thread.backoff, min_backoff), max_pause);
+  hold(thread, thread.backoff);
+}
+
+TracedThread* Tracer::find_thread(pid_t tid) const {
+  const auto found = threads_.find(tid);
+  return found == threads_.end() ? nullptr : found->second;
+}
+
+void Tracer::add_thread(TracedNode& node, pid_t tid, pid_t pid) {
+  node.threads.push_back(std::make_unique<TracedThread>(TracedThread{node, tid, pid}));
+  TracedThread& thread = *node.threads.back();
+  threads_[tid] = &thread;
+  // Opened at once, as the numbers of open files decide which node's output is read first.
+  const std::string folder = fmt::format("/proc/{}/task/{}", pid, tid);
+  thread.stat_fd = open((folder + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
+  thread.syscall_fd = open((folder + "/syscall").c_str(), O_RDONLY | O_CLOEXEC);
+  end_sleep(thread);
+}
+
+void Tracer::set_state(TracedThread& thread, State state) {
+  std::erase(running_, &thread);
+  if (state == State::running) running_.push_back(&thread);
+  thread.state = state;
+}
+
+Time Tracer::clock_of(const TracedNode& node) const {
+  return Time(node.page->monotonic_ns =
+                  std::max<std::int64_t>(node.page->monotonic_ns, node.clock.at(now_).count()));
+}
+
+void Tracer::hold(TracedThread& thread, Time delay) {
+  TracedNode& node = thread.node;
+  set_state(thread, State::ready);
+  thread.file_calls = 0;
+  thread.deadline = clock_of(node) + delay + node.random.between(Time(0), max_step) +
+                    thread.polls * Time(ClockPage::clock_read_ns);
+  if (thread.syscall == SYS_write && node.random.below(writes_per_preemption) == 0)
+    thread.deadline += node.random.between(Time(0), max_preemption);
+  if (node.prints <= max_fast_prints || !is_printing(thread)) return;
+  thread.deadline += (node.prints - max_fast_prints) * print_backoff;
+  node.was_slowed_down = true;
+}
+
+void Tracer::resume(TracedThread& thread, Until until) {
+  TracedNode& node = thread.node;
+  if (thread.computed == Time(0)) {  // or it goes on without having done anything
+    if (thread.syscall == SYS_write && until == Until::next_stop)
+      node.next_read = std::min(node.next_read, now_ + node.random.between(Time(0), max_wake));
+    if (until == Until::end_of_syscall)
+      wake_soon(node);
+    else
+      node.next_wake = std::min(node.next_wake, now_ + max_unnoticed);
+  }
+  end_short_sleeps(node);
+  clock_of(node);
+  node.page->polls = thread.polls;
+  thread.stops_after_call = until == Until::end_of_syscall;
+  set_state(thread, State::running);
+  let_run(thread);
+}
+
+/// While the rest of a node waits, a thread that polls for work would find none. So its sleeps last
+/// at least 1 ms, and back off if it only repeats a tiny nanosleep(2), as Go's monitor does. Input
+/// or the work of another thread restores their real length.
+void Tracer::end_short_sleeps(TracedNode& node) {
+  for (const auto& thread : node.threads) {
+    if (thread->short_sleep == Time::max()) continue;
+    thread->deadline = std::max(std::exchange(thread->short_sleep, Time::max()), clock_of(node));
+    thread->idle_sleep = Time(0);
+  }
+}
+
+void Tracer::let_run(TracedThread& thread) {
+  const auto request = thread.stops_after_call ? PTRACE_SYSCALL : PTRACE_CONT;
+  ptrace(request, thread.tid, 0, std::exchange(thread.signal, 0));
+}
+
+void Tracer::handle_stop(TracedThread& thread, int status) {
+  TracedNode& node = thread.node;
+  const pid_t tid = thread.tid;
+  if (status >> 16 == PTRACE_EVENT_STOP && std::exchange(thread.has_started, true))
+    return interrupt(thread);
+  if (!thread.stops_after_call) thread.polls = node.page->polls;
+  ++stops_;
+  if (thread.was_preempted && status >> 16 == PTRACE_EVENT_SECCOMP) thread.backoff = Time(0);
+  thread.was_preempted = false;
+  thread.computed = Time(0);
+  thread.seen.clear();
+  if (WIFEXITED(status) || WIFSIGNALED(status)) return handle_end(thread, status);
+
+  const int signal = WSTOPSIG(status);
+  switch (status >> 16) {
+    case PTRACE_EVENT_SECCOMP:
+      return begin_syscall(thread);
+    case PTRACE_EVENT_EXEC:
+      prepare_program(thread);
+      return hold(thread);
+    case PTRACE_EVENT_CLONE:
+    case PTRACE_EVENT_FORK:
+    case PTRACE_EVENT_VFORK: {
+      unsigned long child = 0;
+      ptrace(PTRACE_GETEVENTMSG, tid, 0, &child);
+      const auto child_tid = static_cast<pid_t>(child);
+      const bool is_thread =
+          std::filesystem::exists(fmt::format("/proc/{}/task/{}", thread.pid, child));
+      if (tid == node.init) {
+        node.pid = child_tid;
+        node.init = -1;
+        ptrace(PTRACE_DETACH, tid, 0, 0);
+        forget(thread);
+        return add_thread(node, child_tid, child_tid);
+      }
+      if (node.other_inputs.contains(thread.pid)) node.other_inputs.insert(child_tid);
+      thread.in_vfork = status >> 16 == PTRACE_EVENT_VFORK;
+      set_state(thread, State::ready);
+      add_thread(node, child_tid, is_thread ? thread.pid : child_tid);
+      settle();
+      return thread.in_vfork ? resume(thread, Until::end_of_syscall) : hold(thread);
+    }
+    case PTRACE_EVENT_STOP:  // it is new
+      return hold(thread);
+    default:
+      return signal == (SIGTRAP | 0x80) ? end_syscall(thread) : handle_signal(thread, signal);
+  }
+}
+
+void Tracer::handle_signal(TracedThread& thread, int signal) {
+  SignalSets signals(thread.tid);
+  signals.pending = 1ULL << (signal - 1);
+  signals.shared = 0;
+  const bool is_caught = signals.caught & signals.pending;
+  const bool only_stops = SIGSTOP <= signal && signal <= SIGTTOU;
+  if (is_caught) thread.interrupted_deadline = Time::max();
+  thread.signal = signal;
+  if (!is_caught && !only_stops && signals.effective()) return run_to_exit(thread);
+  hold(thread);
+}
+
+/// Lets the thread end its process, and waits for that. Otherwise the other threads would end at a
+/// virtual time that differs from run to run.
+void Tracer::run_to_exit(TracedThread& thread) {
+  const pid_t pid = thread.pid;
+  thread.stops_after_call = false;
+  let_run(thread);
+  while (find_thread(pid))  // the end of the first thread is reported last
+    if (!take_stop(0) && errno != EINTR) throw_errno("waitpid");
+}
+
+void Tracer::handle_end(TracedThread& thread, int status) {
+  TracedNode& node = thread.node;
+  const pid_t tid = thread.tid;
+  const bool is_process = tid == thread.pid;
+  if (tid == node.pid) node.status = status;
+  forget(thread);
+  wake_soon(node);
+  find_killed(node);
+  if (!is_process) return;
+  std::erase_if(alarms_, [&](const auto& entry) { return entry.first.first == tid; });
+  interrupt_parked(node);  // by SIGCHLD
+}
+
+/// A thread that is killed with its process ends, although the tracer holds it.
+void Tracer::find_killed(TracedNode& node) {
+  for (const auto& thread : node.threads)
+    if ((thread->state == State::parked || thread->state == State::ready) &&
+        state_letter(*thread) != 't')
+      set_state(*thread, State::running);
+}
+
+void Tracer::forget(TracedThread& thread) {
+  set_state(thread, State::ready);
+  close(thread.stat_fd);
+  close(thread.syscall_fd);
+  std::erase(futex_waiters_, &thread);
+  early_stops_.erase(thread.tid);
+  threads_.erase(thread.tid);
+  std::erase_if(thread.node.threads, [&](const auto& each) { return each.get() == &thread; });
+}
+
+bool read_memory(pid_t tid, std::uint64_t address, void* data, std::size_t size) {
+  const iovec here = {data, size};
+  const iovec there = {reinterpret_cast<void*>(address), size};
+  return process_vm_readv(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+}
+
+bool write_memory(pid_t tid, std::uint64_t address, const void* data, std::size_t size) {
+  const iovec here = {const_cast<void*>(data), size};
+  const iovec there = {reinterpret_cast<void*>(address), size};
+  return process_vm_writev(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+}
+
+Registers get_registers(pid_t tid) {
+  Registers registers = {};
+  const iovec data = {&registers, sizeof registers};
+  ptrace(PTRACE_GETREGSET, tid, NT_PRSTATUS, &data);
+  return registers;
+}
+
+void set_registers(pid_t tid, const Registers& registers) {
+  const iovec data = {const_cast<Registers*>(&registers), sizeof registers};
+  ptrace(PTRACE_SETREGSET, tid, NT_PRSTATUS, &data);
+}
+
+SignalSets::SignalSets(pid_t tid) {
+  std::ifstream status(fmt::format("/proc/{}/status", tid));
+  for (std::string line; std::getline(status, line);) {
+    const auto set = [&](const char* name, std::uint64_t& signals) {
+      if (line.starts_with(name)) signals = std::stoull(line.substr(8), nullptr, 16);
+    };
+    set("SigPnd:\t", pending);
+    set("ShdPnd:\t", shared);
+    set("SigBlk:\t", blocked);
+    set("SigIgn:\t", ignored);
+    set("SigCgt:\t", caught);
+  }
+}
+
+}  // namespace eddy

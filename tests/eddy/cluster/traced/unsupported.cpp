@@ -1,0 +1,24 @@
+// Systems without virtual time for processes.
+
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
+
+namespace eddy {
+
+std::unique_ptr<TracedLoop> make_traced_loop(std::uint64_t, Latency, bool) {
+  throw std::logic_error(why_not_traced(""));
+}
+
+std::string why_not_traced(const std::string&) {
+#ifdef __linux__
+  return "virtual time for processes needs an x86-64 or 64-bit ARM processor; leave out --simulate";
+#else
+  return "virtual time for processes needs Linux; use a virtual machine or a container with it, "
+         "or leave out --simulate";
+#endif
+}
+
+std::string why_not_repeatable() {
+  return "";
+}
+
+}  // namespace eddy

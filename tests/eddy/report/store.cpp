@@ -1,0 +1,114 @@
+#include "tests/eddy/report/store.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <ctime>
+#include <fstream>
+#include <stdexcept>
+#include <system_error>
+
+namespace eddy {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Local time to the millisecond, as in 20261123T221044.123.
+std::string time_stamp() {
+  const auto now = std::chrono::system_clock::now();
+  const std::time_t seconds = std::chrono::system_clock::to_time_t(now);
+  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch());
+  char stamp[32];
+  std::strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%S", std::localtime(&seconds));
+  return fmt::format("{}.{:03}", stamp, ms.count() % 1000);
+}
+
+/// Replaces the link in one step: another test may be doing the same.
+void point_latest(const fs::path& root, const fs::path& target, std::error_code& failed) {
+  const fs::path fresh = root / fmt::format("latest.{}", getpid());
+  fs::create_symlink(target, fresh, failed);
+  if (!failed) fs::rename(fresh, root / "latest", failed);
+  std::error_code ignored;
+  if (failed) fs::remove(fresh, ignored);
+}
+
+}  // namespace
+
+Store::Store(const fs::path& root, const std::string& workload)
+    : folder_(root / workload / time_stamp()) {
+  std::error_code failed;
+  fs::create_directories(root / workload, failed);
+  if (!failed && !fs::create_directory(folder_, failed) && !failed) {  // two tests in one ms
+    folder_ += fmt::format("-{}", getpid());
+    fs::create_directory(folder_, failed);
+  }
+  if (failed) {
+    failures_.push_back(
+        fmt::format("cannot make the folder {}: {}", folder_.string(), failed.message()));
+    return;
+  }
+  exists_ = true;
+  point_latest(root, fs::relative(folder_, root), failed);
+  if (failed)
+    failures_.push_back(
+        fmt::format("cannot replace {}: {}", (root / "latest").string(), failed.message()));
+}
+
+std::string Store::node_logs() {
+  std::error_code failed;
+  if (exists_) fs::create_directory(folder_ / "node-logs", failed);
+  return exists_ && !failed ? (folder_ / "node-logs").string() : "";
+}
+
+bool Store::attempt(const std::function<void()>& write) {
+  if (!exists_) return false;
+  try {
+    write();
+    return true;
+  } catch (const std::runtime_error& error) {
+    failures_.push_back(error.what());
+    return false;
+  }
+}
+
+bool Store::write(const fs::path& file, const std::string& text) {
+  return attempt([&] { write_file(file, text); });
+}
+
+std::string read_file(const fs::path& path) {
+  std::ifstream in(path, std::ios::binary);
+  if (!in) throw std::runtime_error("cannot open " + path.string());
+  std::string text(fs::file_size(path), '\0');
+  if (!in.read(text.data(), static_cast<std::streamsize>(text.size())))
+    throw std::runtime_error("cannot read " + path.string());
+  return text;
+}
+
+Json read_results(const fs::path& folder) {
+  const fs::path file = folder / "results.json";
+  std::optional<Json> results = try_parse(read_file(file));
+  if (!results || !results->is_object())
+    throw std::runtime_error(file.string() + " is damaged: it is not a JSON object");
+  return std::move(*results);
+}
+
+void write_file(const fs::path& path, const std::string& text) {
+  const fs::path unfinished = fmt::format("{}.unfinished-{}", path.string(), getpid());
+  errno = 0;
+  std::ofstream file(unfinished, std::ios::binary);
+  file << text;
+  file.close();
+  std::error_code error;
+  if (file)
+    fs::rename(unfinished, path, error);
+  else
+    error.assign(errno == 0 ? EIO : errno, std::generic_category());
+  if (!error) return;
+  std::error_code ignored;
+  fs::remove(unfinished, ignored);
+  throw std::runtime_error(fmt::format("cannot write {}: {}", path.string(), error.message()));
+}
+
+}  // namespace eddy

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "tests/eddy/check/json.hpp"
+
+namespace eddy {
+
+/// The folder of one test: <root>/<workload>/<time>/. The symbolic link <root>/latest points to it.
+/// If a file cannot be written, the test goes on: its verdict matters more.
+class Store {
+ public:
+  /// Creates the folder.
+  Store(const std::filesystem::path& root, const std::string& workload);
+
+  const std::filesystem::path& folder() const { return folder_; }
+
+  /// Creates the folder node-logs/ and returns its path; empty if that fails.
+  std::string node_logs();
+
+  /// Calls `write`, which writes a file in the folder and may throw std::runtime_error. Returns
+  /// whether it succeeded.
+  bool attempt(const std::function<void()>& write);
+  bool write(const std::filesystem::path& file, const std::string& text);
+
+  /// What could not be written, and why.
+  std::vector<std::string>& failures() { return failures_; }
+
+ private:
+  std::filesystem::path folder_;
+  bool exists_ = false;
+  std::vector<std::string> failures_;
+};
+
+// These functions throw std::runtime_error with the name of the file and the reason.
+
+std::string read_file(const std::filesystem::path& path);
+
+/// Reads the results.json of a test's folder.
+Json read_results(const std::filesystem::path& folder);
+
+/// The file appears under its name only when it is complete. If this fails, an older file of that
+/// name stays as it was.
+void write_file(const std::filesystem::path& path, const std::string& text);
+
+}  // namespace eddy

@@ -1,0 +1,395 @@
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <tuple>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/tests/test_script.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/report/diagnosis.hpp"
+#include "tests/eddy/report/report.hpp"
+#include "tests/eddy/report/store.hpp"
+#include "tests/eddy/report/table.hpp"
+#include "tests/eddy/workloads/workload.hpp"
+
+namespace fs = std::filesystem;
+using namespace eddy;
+
+namespace {
+
+const Message hello = {"n0", "n1", {{"type", "hello"}}};
+
+/// The log of a network with these faults in which n0 has sent this message to n1.
+MessageLog log_of(const Message& message, const LinkFaults& faults) {
+  VirtualLoop loop;
+  Network network(loop, Random(1), {.latency = {10ms}});
+  MessageLog log;
+  for (const char* node : {"n0", "n1"})
+    network.add(node, Network::Role::node, [](const Message&) {});
+  network.observe([&](const NetworkEvent& event) { log.observe(event); });
+  network.faults() = faults;
+  network.send(message);
+  loop.after(1s, [&] { loop.stop(); });
+  loop.run();
+  return log;
+}
+
+/// The message's line in the log.
+Json logged_with(const LinkFaults& faults, Time origin = Time(0)) {
+  return Json::parse(log_of(hello, faults).to_jsonl(origin));
+}
+
+/// Adds a message that arrives, or is lost, at once.
+void log_message(MessageLog& log, const Message& message, Time time, bool arrives = true) {
+  using enum NetworkEvent::Kind;
+  const bool has_client = message.src[0] == 'c' || message.dest[0] == 'c';
+  const Traffic::Kind traffic = has_client ? Traffic::Kind::client : Traffic::Kind::server;
+  const std::uint64_t id = log.messages().size();
+  for (const NetworkEvent::Kind kind : {sent, arrives ? received : lost})
+    log.observe({kind, traffic, time, id, message});
+}
+
+/// n0 receives the value 7 and sends this to n1, and clients miss 7 and 8 there. Returns the cause
+/// of each loss.
+std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faults = {},
+                                        const History& history = {}, int attempts = 1) {
+  Trial trial;
+  trial.options.node_count = 2;
+  trial.history = history;
+  for (const int value : {7, 8})
+    trial.results.explanations.push_back({{"lost", "it is", {}, {"n1"}, {{"value", value}}}, ""});
+  MessageLog log;
+  log_message(log, {"c1", "n0", {{"type", "broadcast"}, {"message", 7}}}, 0s);
+  for (int i = 0; i < attempts; ++i)
+    log_message(log, {"n0", "n1", body}, i * 1s, faults.cut.empty());
+  add_causes(log, trial);
+  std::vector<std::string> causes;
+  for (const Explanation& each : trial.results.explanations) causes.push_back(each.cause);
+  return causes;
+}
+
+struct RunDirectory {
+  RunDirectory() { fs::create_directories(path); }
+  ~RunDirectory() { fs::remove_all(path); }
+  void add(const fs::path& name, const std::string& text) const {
+    fs::create_directories((path / name).parent_path());
+    std::ofstream(path / name, std::ios::binary) << text;
+  }
+  fs::path path = fs::temp_directory_path() / ("eddy-report-" + std::to_string(getpid()));
+};
+
+}  // namespace
+
+TEST_CASE("the log has each message once, with its arrivals or losses") {
+  const Json message = Json::parse(to_line(hello));
+  CHECK(logged_with({}) == Json{{"sent_us", 0}, {"took_us", {10'000}}, {"message", message}});
+  CHECK(logged_with({}, 2ms)["sent_us"] == -2000);
+  LinkFaults doubled;
+  doubled.duplicate = 1;
+  CHECK(logged_with(doubled)["took_us"] == Json({10'000, 10'000}));
+  LinkFaults cut;
+  cut.add_cut({{"n0", "n1"}});
+  CHECK(logged_with(cut) == Json{{"sent_us", 0}, {"lost_us", {0}}, {"message", message}});
+}
+
+TEST_CASE("the log is limited in messages and in the size of their fields") {
+  MessageLog log(7);
+  const Message large = {"n0", "n1", {{"type", "x"}, {"list", std::string(50'000, 'x')}}};
+  for (std::uint64_t id = 0; id < 10; ++id)
+    log.observe({NetworkEvent::Kind::sent, Traffic::Kind::server, Time(0), id, large});
+  CHECK(log.messages().size() == 7);
+  CHECK(log.to_jsonl(Time(0)).ends_with("{\"left_out\":3}\n"));
+  CHECK(Json::parse(log.messages()[0].body) == Json{{"type", "x"}, {"list", "(50002 bytes)"}});
+}
+
+TEST_CASE("the page refers to no other file, and knows no workload by name") {
+  const std::string page = std::string(report_page) + std::string(report_script);
+  for (const char* reference : {"\nimport ", " src=", "@import"}) CHECK(!contains(page, reference));
+  CHECK(!contains(std::string(report_script), "</script"));
+  for (const std::string& name : workload_names())
+    if (name != "echo" && name != "lin-kv") CHECK(!contains(page, name));
+}
+
+TEST_CASE("a report contains the files of its folder") {
+  const RunDirectory folder;
+  CHECK_THROWS_AS(write_report(folder.path), std::runtime_error);
+  folder.add("results.json", R"({"valid": true})");
+  folder.add("history.jsonl", "");
+  write_messages(folder.path, MessageLog(), Time(0));
+  const std::string report = read_file(write_report(folder.path));
+  CHECK(contains(report, "id=\"data-results\""));
+  CHECK(contains(report, "id=\"data-messages\""));
+  CHECK(contains(report, std::string(report_script)));
+  CHECK(!contains(report, "<!--data-->"));
+
+  const fs::path messages = folder.path / "messages.jsonl.gz";
+  fs::resize_file(messages, fs::file_size(messages) - 1);
+  CHECK_THROWS_WITH(write_report(folder.path), ContainsSubstring("is damaged"));
+  CHECK(read_file(folder.path / "report.html") == report);
+}
+
+TEST_CASE("a report leaves long values out, but not those of findings") {
+  const std::string list = '"' + std::string(20'000, 'x') + '"';
+  const auto read = [&](int index) {
+    return R"({"index":)" + std::to_string(index) + R"(,"value":)" + list + "}\n";
+  };
+  const Json results = {{"explanations", {{{"operations", {5}}}}}};
+  CHECK(history_for_page(read(4) + read(5), results) ==
+        "{\"index\":4,\"value\":\"(20022 bytes)\"}\n" + read(5));
+}
+
+TEST_CASE("the messages tell why a node lacks a value") {
+  using Causes = std::vector<std::string>;
+  const Causes never_sent = {"", "n1 never got value 8: no node sent it."};
+  const Json gossip = {{"type", "gossip"}, {"msg_id", 9}, {"values", {7}}};
+  CHECK(causes_of_loss(gossip) == never_sent);
+  // n0 has never received 8, so this is another number.
+  CHECK(causes_of_loss({{"type", "gossip"}, {"values", {7}}, {"round", 8}}) == never_sent);
+  LinkFaults cut;
+  cut.add_cut({{"n0", "n1"}});
+  CHECK(causes_of_loss(gossip, cut)[0] ==
+        "n1 never got value 7: the message with it was lost at 0.000 s.");
+  const History partition = Script()
+                                .at_ms(0)
+                                .fault("start-partition", {{"cut", cut.cut}})
+                                .at_ms(4000)
+                                .fault("stop-partition")
+                                .history();
+  CHECK(causes_of_loss(gossip, cut, partition, 3)[0] ==
+        "n1 never got value 7: it was sent 3 times from 0.000 s on, and lost each time, last at "
+        "2.000 s. The link came back at 4.000 s, and no node sent it again.");
+  const History kill = Script().at_ms(500).fault("kill", {"n1"}).history();
+  CHECK(causes_of_loss(gossip, {}, kill)[0] == "n1 lost value 7 when it was killed at 0.500 s.");
+  // The log leaves the values of a long message out, so it does not show which ones arrived.
+  Json many = {7, 8};
+  for (int value = 1000; value < 4000; ++value) many.push_back(value);
+  CHECK(causes_of_loss({{"type", "gossip"}, {"values", many}}) == Causes{"", ""});
+}
+
+TEST_CASE("messages with adds that were lost explain a sum that is too low") {
+  LinkFaults cut;
+  cut.add_cut({{"n0", "n1"}});
+  const auto cause_of = [&](int read, const LinkFaults& faults) {
+    Trial trial;
+    trial.results.explanations.push_back(
+        {{"final-read", "", {}, {"n1"}, {{"value", read}, {"least", 9}, {"greatest", 9}}}, ""});
+    add_causes(log_of({"n0", "n1", {{"type", "add"}, {"delta", 4}}}, faults), trial);
+    return trial.results.explanations[0].cause;
+  };
+  CHECK(contains(cause_of(5, cut), "n1 never got adds that sum to 4: the messages with them"));
+  CHECK(cause_of(6, cut) == "");
+  CHECK(cause_of(5, {}) == "");
+}
+
+TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value") {
+  const auto cause_if_read = [](int value) {
+    MessageLog log;
+    const auto call = [&](const char* node, Json request, Json reply) {
+      request["msg_id"] = reply["in_reply_to"] = log.messages().size();
+      log_message(log, {node, "seq-kv", request}, 0s);
+      log_message(log, {"seq-kv", node, reply}, 0s);
+    };
+    call("n0", {{"type", "write"}, {"key", "k"}, {"value", 1}}, {{"type", "write_ok"}});
+    call("n0", {{"type", "cas"}, {"key", "k"}, {"from", 1}, {"to", 2}}, {{"type", "cas_ok"}});
+    call("n1", {{"type", "read"}, {"key", "k"}}, {{"type", "read_ok"}, {"value", value}});
+    Trial trial;
+    trial.history = Script().read(1, value).history();
+    trial.history.back().node = "n1";
+    trial.results.explanations.push_back(
+        {{"final-read", "", {1}, {"n1"}, {{"value", value}, {"least", 3}, {"greatest", 3}}}, ""});
+    add_causes(log, trial);
+    return trial.results.explanations[0].cause;
+  };
+  CHECK(contains(cause_if_read(1),
+                 "seq-kv gave n1 an old state: 1 for key \"k\", which had the value 2"));
+  CHECK(cause_if_read(2) == "");
+}
+
+TEST_CASE("the messages tell where a skipped message was") {
+  Trial trial;
+  trial.history = Script()
+                      .invoke(0, "send", Json::parse(R"([["send","3",7]])"))
+                      .invoke(1, "poll")
+                      .ok(1)
+                      .at_ms(10)
+                      .ok(0)
+                      .history();
+  for (Op& op : trial.history) op.node = "n" + std::to_string(op.process);
+  trial.results.explanations.push_back(
+      {{"poll-skip", "", {2}, {"n1"}, {{"key", "3"}, {"skipped", 7}}}, ""});
+  MessageLog log;
+  log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-3"}, {"value", 7}}}, 5ms);
+  log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-13"}, {"value", 7}}}, 6ms);
+  add_causes(log, trial);
+  const Explanation& skip = trial.results.explanations[0];
+  CHECK(contains(skip.text, "n0 received message 7 before the poll, and acknowledged it after"));
+  CHECK(contains(skip.text, "arrived after the poll: n0 -> lin-kv"));
+  CHECK(skip.message == 0U);
+}
+
+TEST_CASE("the failure of a node that died names the last message that it received") {
+  MessageLog log;
+  log_message(log, {"c1", "n0", {{"type", "send"}}}, 1s);
+  log_message(log, {"c2", "n0", {{"type", "poll"}}}, 2s);
+  log_message(log, {"n1", "n0", {{"type", "lost"}}}, 3s, false);
+  Results results;
+  results.failure = "exited";
+  results.explanations.push_back({{"node failure", "", {}, {"n0"}}, "error"});
+  add_last_message(log, results);
+  CHECK(contains(results.error, R"(received, from c2: {"type":"poll"})"));
+}
+
+TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a named operation") {
+  Trial trial;
+  trial.history = Script().at_ms(500).invoke(0, "write").at_ms(520).ok(0).history();
+  trial.results.explanations.push_back({{"wrong", "", {1}, {}}, ""});
+  MessageLog log;
+  for (int i = 0; i < 500; ++i)
+    log_message(log, {"n0", "n1", {{"type", "append"}, {"round", i}, {"term", 1 + i / 400}}},
+                i * 1ms);
+  CHECK(timeline(trial, log).lines.size() == 4);
+  CHECK(contains(timeline(trial, log).lines[0], "(and 399 more like it)"));
+  for (int i = 0; i < 115; ++i)
+    log_message(log, {"n0", "lin-kv", {{"type", i < 100 ? "early" : "decisive"}}},
+                i < 100 ? 1ms : 510ms);
+  const Words lines = excerpt(timeline(trial, log));
+  CHECK(lines.size() <= 40);
+  CHECK(std::ranges::count_if(lines, [](const auto& line) { return contains(line, "decisive"); }) ==
+        15);
+}
+
+TEST_CASE("polling a service once per round trip gets no note about repeats") {
+  const auto notes_on = [](const std::string& dest, Time gap) {
+    VirtualLoop loop;
+    Network network(loop, Random(1), {});
+    MessageLog log;
+    for (const char* id : {"n0", "n1", "lin-kv"})
+      network.add(id, Network::Role::node, [](const Message&) {});
+    network.observe([&](const NetworkEvent& event) { log.observe(event); });
+    for (int i = 0; i < 200; ++i)
+      loop.after(i * gap, [&, i] {
+        network.send({"n0", dest, {{"type", "read"}, {"msg_id", i}}});
+      });
+    loop.after(1s, [&] { loop.stop(); });
+    loop.run();
+    Trial trial;
+    trial.options.latency_ms = 1;
+    trial.traffic.servers.sent = 200;
+    trial.traffic.operations = 1;
+    add_causes(log, trial);
+    return trial.results.notes.size();
+  };
+  CHECK(notes_on("lin-kv", 3ms) == 0);
+  CHECK(notes_on("lin-kv", 1ms) == 1);
+  CHECK(notes_on("n1", 3ms) == 1);
+}
+
+TEST_CASE("requests that a node received and never replied to come first") {
+  using Kind = NetworkEvent::Kind;
+  const auto first_explanation = [](const Script& script, const Message& sent,
+                                    Kind fate = Kind::received) {
+    MessageLog log;
+    std::uint64_t id = 0;
+    for (const Message& message : {Message{"c1", "n0", {{"type", "read"}, {"msg_id", 1}}}, sent}) {
+      const Traffic::Kind kind =
+          message.src == "c1" ? Traffic::Kind::client : Traffic::Kind::server;
+      for (const Kind what : {Kind::sent, message.src == "c1" ? Kind::received : fate})
+        log.observe({what, kind, 10ms, id, message});
+      ++id;
+    }
+    log.add_line("n0", "panic: oh dear");
+    Trial trial;
+    trial.results.verdict = Verdict::invalid;
+    trial.results.explanations.push_back({{"lost", "", {}, {}, {{"value", 7}}}, ""});
+    trial.history = script.history();
+    for (Op& op : trial.history)
+      if (op.process != nemesis_process) std::tie(op.client, op.node) = std::pair("c1", "n0");
+    trial.history.back().error = "net-timeout";
+    add_causes(log, trial);
+    return trial.results.explanations[0].text;
+  };
+  const Message merge = {"n0", "n1", {{"type", "merge"}, {"msg_id", 5}}};
+  const Script timeout = Script().at_ms(5).invoke(0, "read").at_ms(5000).info(0);
+  CHECK(first_explanation(timeout, merge) ==
+        "n0 received `read` and did not reply in time. Nor did n1 reply to `merge` from n0. n0 "
+        "wrote to stderr: panic: oh dear");
+  // A fault that cut off or killed the node explains it.
+  CHECK(first_explanation(timeout, merge, Kind::lost) == "");
+  CHECK(first_explanation(Script().fault("kill", {"n0"}).at_ms(5).invoke(0, "read").info(0),
+                          merge) == "");
+}
+
+TEST_CASE("a figure beyond its limit means nothing if the machine was busy") {
+  const Json wordy = {{"valid", true}, {"net", {{"servers", {{"bytes-per-op", 400}}}}}};
+  CHECK(figures_text(row_of(wordy)) == "bytes/op 400");
+  CHECK(row_of(wordy, {{"bytes/op", 300}})["verdict"] == "over limit");
+  const Json slow = {{"valid", true}, {"net", {{"servers", {{"msgs-per-op", 40}}}}}};
+  const auto row_with = [&](const Json& more) {
+    Json results = slow;
+    results.update(more);
+    return row_of(results, {{"msgs/op", 30}});
+  };
+  const Json few = {{"rate", {{"target", 100}, {"achieved", 12}}}};
+  CHECK(row_with(few)["verdict"] == "over limit");  // eddy would know of a busy machine
+  const Json busy = row_with({{"lateness", {{"matters", true}}}});
+  CHECK(busy["verdict"] == "unknown");
+  CHECK(busy["may-repeat"] == false);  // it is not a time limit
+  CHECK(busy["why"] == "the machine was busy, so these figures say nothing about the node");
+  Json of_maelstrom = few;
+  of_maelstrom["maelstrom"] = {{"valid", true}};
+  CHECK(contains(row_with(of_maelstrom)["why"], "only 12 % of the operations ran"));
+}
+
+TEST_CASE("an operation's latencies are figures of a table") {
+  const Json results = {{"valid", true}, {"latencies", {{"read-all", {{"p99", 7}}}}}};
+  CHECK(row_of(results, {{"read-all-p99-ms", 8}})["verdict"] == "valid");
+  CHECK(row_of(results, {{"read-all-p99-ms", 6}})["verdict"] == "over limit");
+  CHECK_THROWS_AS(row_of(results, {{"read-all-p98-ms", 8}}), std::invalid_argument);
+}
+
+TEST_CASE("a test without a verdict has a row in a table") {
+  CHECK(row_of({{"valid", false}, {"error", "n0 exited"}})["verdict"] == "failed");
+}
+
+TEST_CASE("a test of the real Maelstrom is judged and reported") {
+  const RunDirectory folder;
+  folder.add("history.edn", R"(
+{:type :invoke, :f :broadcast, :value 3, :time 1000000, :process 0, :index 0}
+{:type :ok, :f :broadcast, :value 3, :time 2000000, :process 0, :index 1}
+{:type :invoke, :f :read, :value nil, :time 3000000, :process 1, :index 2, :final? true}
+{:type :ok, :f :read, :value [3], :time 4000000, :process 1, :index 3, :final? true}
+)");
+  folder.add("jepsen.log", "{:rate 10\n :time-limit 2,\n :concurrency 2\n :nodes [\"n0\"]}");
+  folder.add("results.edn",
+             "{:net {:servers {:msgs-per-op 1.5}, :valid? true}, :workload {:valid? :unknown}, "
+             ":valid? false}");
+  REQUIRE(is_maelstrom_run(folder.path));
+  const MaelstromRun run = read_maelstrom_run(folder.path);
+  CHECK(run.results["valid"] == true);
+  CHECK(run.results["options"]["workload"] == "broadcast");
+  CHECK(run.results["options"]["node-count"] == 1);
+  CHECK(run.results["options"]["concurrency"] == 2);
+  CHECK(run.results["net"]["servers"]["msgs-per-op"] == 1.5);
+  CHECK(run.results["rate"] == Json{{"target", 10}, {"achieved", 1}});
+  CHECK(run.results["maelstrom"] ==
+        Json::parse(R"({"valid": false, "parts": {"net": true, "workload": "unknown"}})"));
+  CHECK(fs::exists(write_report(folder.path)));
+}
+
+TEST_CASE("an index links to the reports below it, with their verdicts") {
+  const RunDirectory folder;
+  for (const auto& [name, valid] : {std::pair("a", "true"), std::pair("b", "false")}) {
+    folder.add(fs::path(name) / "results.json",
+               "{\"valid\": " + std::string(valid) + ", \"why\": \"<!--<script>\"}");
+    write_report(folder.path / name);
+  }
+  fs::create_directory_symlink("b", folder.path / "latest");
+  write_index(folder.path);
+  const std::string index = read_file(folder.path / "index.html");
+  CHECK(contains(index, "\"a/report.html\""));
+  CHECK(contains(index, "\"b/report.html\""));
+  CHECK(contains(index, "\"invalid\""));
+  CHECK(!contains(index, "latest/report.html"));
+  CHECK(!contains(index, "<!--<script>"));
+}

@@ -1,0 +1,58 @@
+#include <unistd.h>
+
+#include <fstream>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/report/store.hpp"
+
+using namespace eddy;
+namespace fs = std::filesystem;
+
+namespace {
+
+struct StoreDirectory {
+  StoreDirectory() { fs::create_directories(path); }
+  ~StoreDirectory() { fs::remove_all(path); }
+  fs::path path = fs::temp_directory_path() / ("eddy-store-" + std::to_string(getpid()));
+};
+
+}  // namespace
+
+TEST_CASE("a store has a folder for each test, and a link to the latest") {
+  const StoreDirectory folder;
+  for (int i = 0; i < 2; ++i) {
+    Store store(folder.path, "echo");
+    store.write(store.folder() / "run", std::to_string(i));
+    CHECK(fs::is_directory(store.node_logs()));
+  }
+  const fs::path latest = folder.path / "latest";
+  CHECK(read_file(latest / "run") == "1");
+}
+
+TEST_CASE("a file that cannot be written leaves nothing behind") {
+  const StoreDirectory folder;
+  write_file(folder.path / "a", "text");
+  CHECK(read_file(folder.path / "a") == "text");
+  fs::create_directory(folder.path / "taken");
+  CHECK_THROWS_WITH(write_file(folder.path / "taken", "text"),
+                    "cannot write " + (folder.path / "taken").string() + ": Is a directory");
+  CHECK(std::distance(fs::directory_iterator(folder.path), fs::directory_iterator()) == 2);
+  const fs::path missing = folder.path / "none" / "a";
+  CHECK_THROWS_WITH(write_file(missing, "text"),
+                    "cannot write " + missing.string() + ": No such file or directory");
+}
+
+TEST_CASE("a store reports the files that it cannot write, and goes on") {
+  const StoreDirectory folder;
+  Store store(folder.path / "store", "echo");
+  CHECK(!store.write(store.folder() / "none/history.jsonl", ""));
+  CHECK(store.write(store.folder() / "history.jsonl", ""));
+  REQUIRE(store.failures().size() == 1);
+  CHECK(contains(store.failures()[0], "history.jsonl: No such file or directory"));
+
+  std::ofstream(folder.path / "file") << "no folder";
+  Store impossible(folder.path / "file", "echo");
+  CHECK(contains(impossible.failures().at(0), "Not a directory"));
+  CHECK(impossible.node_logs().empty());
+}

@@ -1,0 +1,67 @@
+// Whole tests of nodes as processes. CMake defines EDDY_BROKEN_NODE as the path of a node that has
+// a bug of choice.
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/run/run.hpp"
+
+using namespace eddy;
+
+namespace {
+
+TestOptions process_options(const std::string& workload, const std::string& bug = "none") {
+  TestOptions options;
+  options.workload = workload;
+  options.bin = EDDY_BROKEN_NODE;
+  options.node_arguments = {"--bug", bug};
+  options.node_count = 2;
+  options.rate = 200;
+  options.time_limit_s = 1;
+  return options;
+}
+
+}  // namespace
+
+TEST_CASE("good processes pass, and bad ones fail") {
+  const Trial good = run_trial(process_options("echo"));
+  INFO(summary(good));
+  CHECK(good.results.passed());
+  CHECK(good.results.stats.at("echo").ok > 50);
+  CHECK(good.traffic.servers.sent == 0);
+  CHECK(run_trial(process_options("unique-ids")).results.workload.verdict == Verdict::invalid);
+}
+
+TEST_CASE("a process that breaks the rules ends the test with the reason") {
+  const auto failure = [](const std::string& bug) {
+    return run_trial(process_options("echo", bug)).results.error;
+  };
+  const std::string exit = failure("exit");
+  CHECK(contains(exit, "exited with status 3"));
+  CHECK(contains(exit, "this node has had enough"));
+  CHECK(contains(failure("broken-invariant"), "this node has no bug"));
+  CHECK(contains(failure("garbage"), "the line: this is no JSON"));
+  CHECK(contains(failure("unknown-destination"), "there is no 'n99'"));
+  CHECK(contains(failure("refused-init"), "did not reply to init with init_ok"));
+  CHECK(contains(failure("no such bug"), "exited with status 254"));
+}
+
+TEST_CASE("a simulated node that breaks an invariant ends the test with the reason") {
+  TestOptions options = process_options("echo", "broken-invariant");
+  options.simulate = true;
+  CHECK(contains(run_trial(options).results.error, "this node has no bug"));
+}
+
+TEST_CASE("processes are paused, killed and started again") {
+  for (const char* fault : {"pause", "kill"}) {
+    TestOptions options = process_options("echo");
+    options.faults = {fault};
+    options.nemesis_interval_s = 0.15;
+    options.concurrency = "100n";  // a client of a dead node waits for longer than the test lasts
+    const Results results = run_trial(options).results;
+    CAPTURE(fault, summary(results));
+    CHECK(results.workload.verdict == Verdict::valid);
+    CHECK(results.stats.at("echo").ok > 10);
+    if (std::string(fault) == "kill") CHECK(results.stats.at("echo").info > 0);
+  }
+}

@@ -1,0 +1,239 @@
+// What the challenges' own nodes promise, in simulated tests.
+
+#include <algorithm>
+#include <set>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/cli/options.hpp"
+#include "tests/eddy/cluster/nemesis.hpp"
+#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/run/run.hpp"
+
+using namespace eddy;
+
+namespace {
+
+using Arguments = std::vector<std::string>;
+using glomers::CrashTolerance;
+
+#if defined(__SANITIZE_ADDRESS__)
+constexpr std::uint64_t seeds = 2;
+#else
+constexpr std::uint64_t seeds = 5;
+#endif
+
+/// A short test under one fault. Clients of a dead node wait for 5 s, so there are many.
+TestOptions solution_test(const std::string& workload, const std::string& fault,
+                          const Arguments& arguments = {}) {
+  TestOptions options;
+  options.workload = workload;
+  options.simulate = true;
+  options.node_arguments = arguments;
+  options.node_count = 3;
+  options.concurrency = "20n";
+  options.rate = 30;
+  options.time_limit_s = 10;
+  options.latency_ms = 10;
+  options.latency_distribution = "exponential";
+  options.faults = {fault};
+  options.nemesis_interval_s = 2;
+  options.consistency_models = {"causal"};
+  return options;
+}
+
+/// Runs the test with several seeds, all of which must pass.
+void check_passes(TestOptions options, std::uint64_t seed_count = seeds) {
+  options.strict = true;
+  for (options.seed = 1; options.seed <= seed_count; ++options.seed) {
+    const Results results = run_trial(options).results;
+    INFO(command_line(options) << "\n" << summary(results));
+    CHECK(results.passed());
+  }
+}
+
+void check_survives(const std::string& workload, const Arguments& arguments,
+                    CrashTolerance tolerance) {
+  std::vector<std::string> faults = {"partition", "loss", "duplicate", "reorder", "pause", "skew"};
+  if (tolerance != CrashTolerance::none) faults.push_back("crash-stop");
+  if (tolerance == CrashTolerance::durable) faults.push_back("kill");
+  for (const std::string& fault : faults) DYNAMIC_SECTION(fault) {
+      check_passes(solution_test(workload, fault, arguments));
+    }
+}
+
+/// Kills nodes that are not durable. In the end all must have the same data. Returns the anomalies
+/// that the losses cause.
+std::set<std::string> anomalies_after_kills(const std::string& workload,
+                                            const Arguments& arguments = {}) {
+  TestOptions options = solution_test(workload, "kill", arguments);
+  options.faults = {"kill", "reorder", "loss", "partition"};
+  std::set<std::string> anomalies;
+  for (options.seed = 1; options.seed <= 60; ++options.seed) {
+    const Results results = run_trial(options).results;
+    INFO(command_line(options) << "\n" << summary(results));
+    CHECK(results.anomalies().count("convergence") == 0);
+    if (!results.is_inconclusive()) anomalies.merge(results.anomalies());
+  }
+  return anomalies;
+}
+
+/// The arguments that make the workload's node durable.
+Arguments durable_mode(const std::string& workload) {
+  return workload == "kafka" ? Arguments{} : Arguments{"--durable"};
+}
+
+/// The operations that began while no fault was on, and how many of these took longer than the
+/// limit or failed. Operations shortly before the next fault do not count.
+struct Recovery {
+  int operations = 0;
+  int late = 0;
+};
+
+Recovery recovery(const History& history, std::int64_t limit_ns) {
+  const std::vector<FaultSpan> spans = fault_spans(history);
+  const std::vector<std::size_t> pairs = pair_ops(history);
+  Recovery result;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op& op = history[i];
+    if (op.type != OpType::invoke || op.f == "crash") continue;
+    const std::int64_t end_ns = op.time_ns + limit_ns;
+    if (std::any_of(spans.begin(), spans.end(),
+                    [&](const FaultSpan& span) { return span.overlaps(op.time_ns, end_ns); }))
+      continue;
+    ++result.operations;
+    const Op* const end = pairs[i] == unpaired ? nullptr : &history[pairs[i]];
+    result.late += !end || end->type != OpType::ok || end->time_ns > end_ns;
+  }
+  return result;
+}
+
+void check_recovers(const std::string& workload, const std::string& fault,
+                    const Arguments& arguments = {}) {
+  TestOptions options = solution_test(workload, fault, arguments);
+  options.concurrency = "60n";
+  options.latency_ms = 50;
+  options.time_limit_s = 40;
+  options.nemesis_interval_s = 8;
+  const Recovery found = recovery(run_trial(options).history, 3'200'000'000);
+  INFO(command_line(options));
+  CHECK(found.operations > 20);
+  CHECK(found.late == 0);
+}
+
+/// The challenge 3d and 3e: 25 nodes, 100 ms.
+TestOptions efficient_broadcast(double lateness_ms, const Arguments& arguments) {
+  TestOptions options;
+  options.workload = "broadcast";
+  options.simulate = true;
+  options.node_arguments = arguments;
+  options.node_count = 25;
+  options.rate = 100;
+  options.time_limit_s = 20;
+  options.latency_ms = 100;
+  options.lateness_ms = lateness_ms;
+  return options;
+}
+
+void check_efficiency(const TestOptions& options, double median_ms, double max_ms,
+                      double messages_per_op) {
+  const Trial trial = run_trial(options);
+  const Results& results = trial.results;
+  INFO(command_line(options));
+  REQUIRE(results.passed());
+  const Json& latencies = results.workload.figures["stable-latencies"];
+  CHECK(latencies["0.5"] < median_ms);
+  CHECK(latencies["1"] < max_ms);
+  CHECK(trial.traffic.messages_per_operation() <= messages_per_op);
+}
+
+}  // namespace
+
+TEST_CASE("promises of echo") {
+  check_survives("echo", {}, CrashTolerance::durable);
+}
+TEST_CASE("promises of unique_ids") {
+  check_survives("unique-ids", {}, CrashTolerance::durable);
+}
+TEST_CASE("promises of broadcast") {
+  check_survives("broadcast", {}, CrashTolerance::survivors);
+}
+TEST_CASE("promises of broadcast --durable") {
+  check_survives("broadcast", {"--durable"}, CrashTolerance::durable);
+}
+TEST_CASE("promises of g_counter") {
+  check_survives("g-counter", {}, CrashTolerance::durable);
+}
+TEST_CASE("promises of kafka_log") {
+  check_survives("kafka", {}, CrashTolerance::durable);
+}
+TEST_CASE("promises of kafka_log --acks local") {
+  check_survives("kafka", {"--acks", "local"}, CrashTolerance::none);
+}
+TEST_CASE("promises of txn_rw_register") {
+  check_survives("txn-rw-register", {}, CrashTolerance::survivors);
+}
+TEST_CASE("promises of txn_rw_register --durable") {
+  check_survives("txn-rw-register", {"--durable"}, CrashTolerance::durable);
+}
+
+TEST_CASE("durable nodes lose nothing if lin-kv is slow, refuses requests or loses messages") {
+  for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
+    TestOptions options = solution_test(workload, "services", durable_mode(workload));
+    options.faults.push_back("kill");
+    check_passes(options);
+  }
+}
+
+TEST_CASE("nodes that are not durable converge after kills, but lose operations", "[.slow]") {
+  using Kinds = std::set<std::string>;
+  CHECK(anomalies_after_kills("broadcast") == Kinds{"lost"});
+  // The offsets of lost messages are given out again.
+  CHECK(
+      anomalies_after_kills("kafka", {"--acks", "local"}) ==
+      Kinds{"inconsistent-offsets", "int-poll-skip", "lost-write", "nonmonotonic-send", "unseen"});
+  CHECK(anomalies_after_kills("txn-rw-register") == Kinds{"causality"});
+}
+
+TEST_CASE("a counter stores its last adds although replies of lin-kv were lost") {
+  TestOptions options = solution_test("g-counter", "services");
+  options.faults = {"loss", "reorder", "services", "pause", "kill"};
+  options.node_count = 5;
+  options.time_limit_s = 60;
+  options.nemesis_interval_s = 5;
+  check_passes(options);
+}
+
+TEST_CASE("operations succeed again soon after any fault", "[.slow]") {
+  for (const char* fault : {"services", "loss", "one-way", "pause", "kill"}) {
+    check_recovers("g-counter", fault);
+    for (const char* workload : {"broadcast", "kafka", "txn-rw-register"})
+      check_recovers(workload, fault, durable_mode(workload));
+  }
+}
+
+TEST_CASE("broadcast meets the limits of 3d and 3e, also on a busy machine", "[.slow]") {
+  check_efficiency(efficient_broadcast(0, {}), 400, 600, 1.1);
+  check_efficiency(efficient_broadcast(100, {}), 400, 600, 3);
+  check_efficiency(efficient_broadcast(0, {"--within-ms", "1800"}), 1000, 2000, 0.39);
+}
+
+TEST_CASE("nodes on a busy machine do not make it busier") {
+  TestOptions options = efficient_broadcast(0, {});
+  for (const double lateness_ms : {0, 800, 1600}) {
+    options.lateness_ms = lateness_ms;
+    INFO(command_line(options));
+    CHECK(run_trial(options).traffic.servers.sent < 3500);
+  }
+}
+
+TEST_CASE("under steady load writes become visible in time", "[.slow]") {
+  for (const char* workload : {"broadcast", "g-counter", "kafka", "txn-rw-register"}) {
+    for (const double latency_ms : {0, 50, 200}) {
+      TestOptions options = solution_test(workload, "partition");
+      options.faults.clear();
+      options.time_limit_s = 100;
+      options.latency_ms = latency_ms;
+      check_passes(options, 1);
+    }
+  }
+}

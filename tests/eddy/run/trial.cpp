@@ -1,0 +1,140 @@
+#include "tests/eddy/run/trial.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/faults.hpp"
+
+namespace eddy {
+namespace {
+
+/// Only a strict test counts it, as Maelstrom goes on.
+void add_violation(const std::string& kind, const std::string& node, const std::string& text,
+                   CheckResult& result) {
+  result.findings[kind].push_back({kind, text, {}, {node}, Json::object(), /*strict_only=*/true});
+}
+
+CheckResult check_availability(const Trial& trial, const StatsByF& stats,
+                               std::optional<double> least) {
+  CheckResult result;
+  const auto begun = static_cast<double>(trial.traffic.operations);
+  const double fraction = begun == 0 ? 1 : static_cast<double>(sum_of(stats).ok) / begun;
+  result.figures["ok-fraction"] = fraction;
+  // Maelstrom rounds the share to 32 bits, so 9 of 10 is less than 0.9.
+  if (!least || static_cast<double>(static_cast<float>(fraction)) >= *least) return result;
+  result.add("availability",
+             Sentence("only {:.6g} % of all operations succeeded: {}", 100 * fraction,
+                      errors_of(trial.history, "")),
+             {{"ok-fraction", fraction}});
+  return result;
+}
+
+/// Whether there were faults, and they can explain why some kinds of operations never succeeded:
+/// each of those operations ran during a fault or the recovery from it, or was properly refused.
+bool faults_explain(const Trial& trial, const StatsByF& stats) {
+  std::vector<FaultSpan> faults = fault_spans(trial.history);
+  std::erase_if(faults, [](const FaultSpan& fault) { return fault.effects.empty(); });
+  if (trial.was_directed) faults = {{nullptr, 0, trial.main_phase.count()}};
+  for (const auto& [invocation, op] : completed_ops(trial.history)) {
+    if (has_success(op.f, stats.at(op.f))) continue;
+    if (op.has_error("key-does-not-exist") || op.has_error("precondition-failed")) continue;
+    const std::int64_t since_ns = invocation.time_ns - recovery_time.count(), until_ns = op.time_ns;
+    const auto overlaps = [&](const FaultSpan& fault) {
+      return fault.overlaps(since_ns, until_ns);
+    };
+    if (std::ranges::none_of(faults, overlaps)) return false;
+  }
+  return !faults.empty();
+}
+
+/// Judges what Maelstrom does not.
+void add_own_parts(const Trial& trial, std::map<std::string, CheckResult>& parts) {
+  const TestOptions& options = trial.options;
+  parts["malformed-replies"] = check_replies(trial.history);
+  CheckResult& late_replies = parts["late-replies"];
+  for (const auto& [node, time, reason] : trial.violations.silenced)
+    add_violation("silenced", node, node + ' ' + reason, late_replies);
+  CheckResult& spoofed_senders = parts["spoofed-senders"];
+  for (const auto& [node, spoofed] : trial.violations.spoofed_senders)
+    add_violation(
+        "spoofed-senders", node,
+        fmt::format("{} sent messages in the name of others, {} in all. The first, at {}, was {}",
+                    node, spoofed.count, in_seconds((spoofed.time - trial.began).count()),
+                    abbreviate(json_text(spoofed.first))),
+        spoofed_senders);
+  const auto expect = [&](const char* part, std::optional<bool> holds, const char* otherwise) {
+    if (holds.has_value()) parts[part] = {};
+    if (!holds.value_or(true)) parts[part].add(part, otherwise);
+  };
+  expect("quiescence", trial.quiescent,
+         "nodes and services still sent messages 60 s after the last operation. If nodes send "
+         "messages even when there is nothing to do, their program must say so: "
+         "Program::has_heartbeats. Probes for a crashed node must back off to a few per second.");
+  expect("convergence", trial.converged,
+         "nodes had different values 120 s after the last operation.");
+  // For other faults the history does not say which links worked.
+  const bool only_partitions = std::ranges::all_of(
+      options.faults, [](const std::string& fault) { return fault == "partition"; });
+  const auto& check_propagation = workload_kind(options.workload).checker.check_propagation;
+  // Targeted tests look for wrong results. A node may wait for the end of a partition.
+  const bool is_timed = !options.targeted || options.faults.empty();
+  if (options.strict && is_timed && only_partitions && check_propagation)
+    parts["propagation"] =
+        check_propagation(trial.history, {node_ids(options), glomers::from_ms(options.latency_ms)});
+}
+
+}  // namespace
+
+Results check_test(const Trial& trial) {
+  const TestOptions& options = trial.options;
+  const History& history = trial.history;
+  const Checker& checker = workload_kind(options.workload).checker;
+  const auto tolerance = tested_tolerance(options);
+  std::optional<History> of_survivors;
+  // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
+  const bool stores_data = checker.is_custom || checker.check_final_reads;
+  if (tolerance == glomers::CrashTolerance::survivors && stores_data)
+    of_survivors = history_of_survivors(history);
+  const History& promised = of_survivors ? *of_survivors : history;
+  Results results = check_workload(checker, promised, {options.consistency_models});
+  // A custom checker may give its findings any name, even that of an inconclusive result.
+  const bool has_custom_findings = checker.is_custom && results.workload.verdict != Verdict::valid;
+  if (of_survivors) results.stats = operation_stats(history);
+  check_end(history, trial.main_phase + 5s, results.workload);
+  results.others = {
+      {"stats", check_stats(history, results.stats)},
+      {"availability", check_availability(trial, results.stats, options.availability)}};
+  results.passes_maelstrom = !tolerance && worst_verdict(results) == Verdict::valid;
+  if (tolerance && trial.first_final && results.workload.count("lost") == 0)
+    results.others["crash-tolerance"] =
+        check_crash_tolerance(checker, promised, *trial.first_final);
+  add_own_parts(trial, results.others);
+  conclude(history, options.strict, results);
+  results.faults_explain =
+      !results.passed() && !has_custom_findings && faults_explain(trial, results.stats);
+  results.notes = notes(trial, results);
+  return results;
+}
+
+Results results_of_error(const TestOptions& options, const std::string& error) {
+  Results results;
+  results.verdict = Verdict::invalid;
+  results.error = error;
+  results.notes = notes(options);
+  return results;
+}
+
+std::set<std::int64_t> Trial::mentioned_ops() const {
+  std::set<std::int64_t> indices;
+  for (const Explanation& each : results.explanations)
+    indices.insert(each.operations.begin(), each.operations.end());
+  for (const auto& [invocation, completion] : completed_ops(history))
+    if (indices.contains(invocation.index) || indices.contains(completion.index))
+      indices.insert({invocation.index, completion.index});
+  return indices;
+}
+
+}  // namespace eddy

@@ -1,0 +1,141 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "tests/eddy/cluster/cluster.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/network.hpp"
+#include "tests/eddy/workloads/workload.hpp"
+
+namespace eddy {
+
+/// By node: a description of the first message that it sent to a client that was not waiting.
+using StrayReplies = std::map<std::string, std::string>;
+
+/// The connection of a client to its node. The client joins the network when this is constructed,
+/// and leaves it when this is destroyed.
+class NetworkPort : public ClientPort {
+ public:
+  NetworkPort(Scheduler& scheduler, Network& network, std::string client, std::string node,
+              Time reply_timeout = default_reply_timeout, StrayReplies* stray_replies = nullptr);
+  ~NetworkPort() override;
+  NetworkPort(const NetworkPort&) = delete;
+  NetworkPort& operator=(const NetworkPort&) = delete;
+
+  /// Describes a reply that matched no request, if no other reply came; otherwise empty.
+  const std::string& uncorrelated_reply() const { return uncorrelated_reply_; }
+
+  const std::string& node() const { return node_; }
+
+  void rpc(Json body, std::function<void(RpcResult)> callback) override;
+
+ private:
+  struct Call {
+    std::string type;
+    std::function<void(RpcResult)> callback;
+    TimerId timeout;
+  };
+
+  void handle(const Message& message);
+  void finish(std::int64_t msg_id, RpcResult result);
+
+  Scheduler& scheduler_;
+  Network& network_;
+  std::string client_;
+  std::string node_;
+  Time reply_timeout_;
+  StrayReplies* stray_replies_;         ///< may be null
+  std::map<std::int64_t, Call> calls_;  ///< by msg_id
+  std::int64_t last_msg_id_ = 0;
+  std::int64_t last_timeout_ = 0;  ///< msg_id
+  std::string uncorrelated_reply_;
+};
+
+/// Records the history of a test: gives each event its index and its time.
+class Recorder {
+ public:
+  Recorder(Scheduler& scheduler, History& history) : scheduler_(scheduler), history_(history) {}
+
+  /// Times in the history count from this call. Returns its time.
+  Time start() { return origin_ = scheduler_.now(); }
+
+  /// Returns the event as it is in the history, valid until the next call.
+  const Op& record(Op op) {
+    op.index = static_cast<std::int64_t>(history_.size());
+    op.time_ns = (scheduler_.now() - origin_).count();
+    if (op.process != nemesis_process && op.type == OpType::invoke) ++invocations_;
+    return history_.emplace_back(std::move(op));
+  }
+
+  void record_fault(const std::string& f, const Json& value) {
+    record({.type = OpType::info, .process = nemesis_process, .f = f, .value = value});
+  }
+
+  std::size_t invocations() const { return invocations_; }
+
+ private:
+  Scheduler& scheduler_;
+  History& history_;
+  Time origin_{0};
+  std::size_t invocations_ = 0;
+};
+
+/// What the workers of a test share.
+struct TestContext {
+  Scheduler& scheduler;
+  Network& network;
+  Recorder& recorder;
+  Workload& workload;
+  int concurrency;
+  int node_count = 0;
+  StrayReplies* stray_replies = nullptr;
+  const Cluster* cluster = nullptr;  ///< null if no node can crash
+
+  // Clients' names are a `c` and a number without leading zeros, as in Maelstrom. c0 sends `init`.
+  // Then come the first client of each thread, the set-up client of each node, and all later ones.
+  // The report's page relies on this order.
+  std::string client_of_process(std::int64_t process) const;
+  std::string set_up_client(std::size_t node) const;
+};
+
+/// One of the test's threads. As in Jepsen it does one operation at a time, always with the same
+/// node, and gets a new process number after an operation whose outcome is unknown. If its node
+/// crashes for good, it continues as a new process with the next node that is alive.
+class Worker {
+ public:
+  Worker(const TestContext& context, int thread, std::string node);
+
+  /// Begins an operation. The worker must be free.
+  void perform(const Invocation& invocation, std::function<void()> done);
+
+  bool free() const { return free_; }
+  int thread() const { return static_cast<int>(process_ % context_.concurrency); }
+
+ private:
+  void open_client();
+  void fail_over();
+  void complete(Completion completion);
+  Op make_op(OpType type, Json value) const;
+
+  TestContext context_;
+  std::int64_t process_;
+  std::string node_;
+  std::string client_id_;
+  std::unique_ptr<NetworkPort> port_;
+  std::vector<std::unique_ptr<NetworkPort>> old_ports_;  ///< to crashed nodes
+  Client client_;
+  bool needs_client_ = false;  ///< the next operation needs a new one
+  Invocation invocation_;      ///< the current one, or the last
+  bool free_ = true;
+};
+
+using Workers = std::deque<Worker>;
+
+}  // namespace eddy

@@ -1,0 +1,456 @@
+#include "tests/eddy/search/explore/director.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+#include "tests/eddy/cluster/nemesis.hpp"
+#include "tests/eddy/cluster/services.hpp"
+
+namespace eddy {
+namespace {
+
+/// Tiny tests have hundreds of events, or thousands if nodes have heartbeats.
+constexpr std::uint64_t max_events = 100'000;
+
+/// Mixes another number into a hash.
+std::uint64_t mixed(std::uint64_t hash, std::uint64_t number) {
+  return Random(hash * 0x9e3779b97f4a7c15ULL + number).next();
+}
+
+std::uint64_t mixed(std::uint64_t hash, Time time) {
+  return mixed(hash, static_cast<std::uint64_t>(time.count()));
+}
+
+constexpr std::hash<std::string> hash_of;
+
+/// What has happened to each member of the network, in order, and which messages are in transit. A
+/// member's state depends only on what happened to it and when, so two runs with the same events
+/// are in the same state.
+class StateHasher {
+ public:
+  void observe(const NetworkEvent& event) {
+    auto& messages = in_transit_[event.message.dest];
+    if (event.kind == NetworkEvent::Kind::sent) {
+      messages.emplace(event.message_id, hash_of(to_line(event.message)));
+      return;
+    }
+    const auto sent = messages.extract(event.message_id);  // empty for a duplicate
+    if (event.kind == NetworkEvent::Kind::lost) return;
+    const std::uint64_t hash = sent ? sent.mapped() : hash_of(to_line(event.message));
+    std::uint64_t& member = members_[event.message.dest];
+    member = mixed(mixed(member, hash), event.time);
+  }
+
+  /// Something other than a message happened to the member.
+  void add(const std::string& member, const std::string& what, Time time) {
+    std::uint64_t& hash = members_[member];
+    hash = mixed(mixed(hash, hash_of(what)), time);
+  }
+
+  /// The receiver accepts the message, and gets it after those that it accepted before.
+  void taken(const std::string& receiver) { taken_.push_back(receiver); }
+
+  void handed_over(const std::string& receiver) {
+    const auto first = std::find(taken_.begin(), taken_.end(), receiver);
+    if (first != taken_.end()) taken_.erase(first);
+  }
+
+  StateHash state() const {
+    StateHash state = 0;
+    for (const auto& [member, past] : members_) state = mixed(mixed(state, hash_of(member)), past);
+    for (const auto& [receiver, messages] : in_transit_) {
+      if (messages.empty()) continue;
+      state = mixed(state, hash_of(receiver));
+      for (const auto& [id, message] : messages) state = mixed(state, message);
+    }
+    for (const std::string& receiver : taken_) state = mixed(state, hash_of(receiver));
+    return state;
+  }
+
+ private:
+  std::map<std::string, std::uint64_t> members_;  ///< hashes of what happened to them
+  /// Hashes of the messages in transit, by receiver and message id.
+  std::map<std::string, std::map<std::uint64_t, std::uint64_t>> in_transit_;
+  std::vector<std::string> taken_;  ///< receivers
+};
+
+class ScheduledDirector : public Director {
+ public:
+  ScheduledDirector(const ExploredTest& test, const Schedule& schedule, RunTrace& trace,
+                    const StateHashes* known)
+      : test_(test), schedule_(schedule), trace_(trace), known_(known) {}
+
+  void begin(const TestContext& context, Cluster& cluster, Workers& workers,
+             std::function<void()> on_over) override {
+    context_ = &context;
+    cluster_ = &cluster;
+    workers_ = &workers;
+    on_over_ = std::move(on_over);
+    context.scheduler.after(test_.options.time_limit(), [this] { close(); });
+    plan_operation();
+  }
+
+  void observe(const NetworkEvent& event) override { hasher_.observe(event); }
+
+  // Nothing is random.
+  bool is_lost(const LinkFaults&, bool) override { return false; }
+  bool is_duplicated(const LinkFaults&) override { return false; }
+  Time latency(const LinkFaults&, const Message&, bool) override { return Time(0); }
+
+ private:
+  /// A message that was set aside.
+  struct Held {
+    std::string receiver;
+    const Message* message;  ///< the network's
+    std::uint64_t hash;
+    bool until_timer;  ///< of the receiver; else until its next event
+  };
+
+  /// A fault that has begun, and how it ends.
+  struct ActiveFault {
+    std::string what;
+    Time ends;
+    std::function<void()> end;
+  };
+
+  bool has_choice_points() const { return context_ && !closed_; }
+  bool is_node(const std::string& id) const { return contains(cluster_->ids(), id); }
+
+  // Choice points
+
+  /// The next choice point, before an event of the node. Returns what happens there, or nothing if
+  /// the run stays regular.
+  std::optional<Deviation> pass_choice_point(std::vector<Deviation> offered,
+                                             const std::string& event, const std::string& node) {
+    const std::uint32_t number = next_choice_point_++;
+    const std::size_t made = trace_.deviations.size();
+    if (made == schedule_.size()) {
+      const StateHash now = state();
+      if (known_ && !schedule_.empty() && known_->contains(now)) throw Pruned();
+      trace_.choice_points.push_back({number, now, std::move(offered)});
+      return std::nullopt;
+    }
+    const Choice& choice = schedule_[made];
+    if (choice.point != number) return std::nullopt;
+    if (!contains(offered, choice.deviation)) {
+      std::vector<std::string> names;
+      for (const Deviation each : offered) names.push_back(to_string(each));
+      throw std::invalid_argument(fmt::format("--schedule: before {} there is no '{}', but {}",
+                                              event, to_string(choice.deviation),
+                                              joined(names, ", ")));
+    }
+    trace_.deviations.push_back(
+        describe(choice.deviation, event, node, test_.long_fault, sees_timers_));
+    return choice.deviation;
+  }
+
+  StateHash state() const {
+    StateHash state = mixed(hasher_.state(), context_->scheduler.now());
+    state = mixed(mixed(mixed(state, begun_), ended_), waits_for_timer_);
+    state = mixed(state, next_operation_.value_or(Time(-1)));
+    for (const Held& each : held_) state = mixed(mixed(state, each.hash), each.until_timer);
+    for (const std::string& node : timer_first_) state = mixed(state, hash_of(node));
+    for (const auto& [number, fault] : faults_)
+      state = mixed(mixed(state, hash_of(fault.what)), fault.ends);
+    return state;
+  }
+
+  /// Offers the node's faults in addition to `offered`. Operations may begin before the event.
+  std::optional<Deviation> before_event(const std::string& member, std::vector<Deviation> offered,
+                                        const std::string& event) {
+    if (is_node(member) && !stopped_.contains(member))
+      offered.insert(offered.end(), {Deviation::cut, Deviation::deaf, Deviation::mute,
+                                     Deviation::paused, Deviation::killed, Deviation::dead});
+    if (is_node(member) && can_crash(member)) offered.push_back(Deviation::crashed);
+    offered = allowed(offered, test_.options.faults);
+    for (;;) {
+      std::vector<Deviation> now = offered;
+      if (next_can_begin()) now.push_back(Deviation::early);
+      const auto chosen = pass_choice_point(std::move(now), event, member);
+      if (chosen != Deviation::early) return chosen;
+      begin_operation();
+    }
+  }
+
+  Time handover(const Message& message, bool) override {
+    hasher_.taken(message.dest);
+    return Time(0);
+  }
+
+  Action before_delivery(const Message& message, bool involves_client) override {
+    const std::string& receiver = message.dest;
+    hasher_.handed_over(receiver);
+    if (!context_) return Action::deliver;
+    const bool to_node = is_node(receiver);
+    if (!to_node && (involves_client || !contains(service_names, receiver))) return Action::deliver;
+    const bool is_held =
+        std::ranges::any_of(held_, [&](const Held& each) { return each.message == &message; });
+    if (is_held || timer_first_.contains(receiver)) return Action::hold;
+    const std::string name =
+        fmt::format("{}'s {} to {}", message.src, type_of(message.body), receiver);
+    const std::string event = fmt::format("{} #{}", name, ++messages_[name]);
+    // c0 is eddy itself, which sends a restarted node its first message.
+    if (!has_choice_points() || message.src == "c0" || stopped_.contains(receiver))
+      return Action::deliver;
+
+    std::vector<Deviation> offered;
+    if (!involves_client) offered = {Deviation::lost, Deviation::overtaken};
+    if (!involves_client && to_node) offered.push_back(Deviation::overdue);
+    if (!involves_client && to_node && is_node(message.src))
+      offered.push_back(Deviation::duplicated);
+    if (to_node) offered.push_back(Deviation::timer_first);
+    const auto chosen = before_event(receiver, std::move(offered), event);
+    if (!chosen) return Action::deliver;
+    switch (*chosen) {
+      case Deviation::lost:
+        return Action::drop;
+      case Deviation::duplicated:
+        return Action::duplicate;
+      case Deviation::overtaken:
+      case Deviation::overdue:
+        held_.push_back(
+            {receiver, &message, hash_of(to_line(message)), chosen == Deviation::overdue});
+        if (chosen == Deviation::overdue) expect_timer(receiver);
+        return Action::hold;
+      case Deviation::timer_first:
+        timer_first_.insert(receiver);
+        expect_timer(receiver);
+        return Action::hold;
+      default:
+        inject_fault(*chosen, receiver);
+        return Action::deliver;
+    }
+  }
+
+  bool before_timers(const std::string& node) override {
+    if (has_choice_points()) {
+      const auto chosen = before_event(node, {}, "a timer of " + node);
+      if (chosen) inject_fault(*chosen, node);
+      if (stopped_.contains(node) || chosen == Deviation::killed) return false;
+    }
+    hasher_.add(node, "timer", has_choice_points() ? context_->scheduler.now() : Time(0));
+    return true;
+  }
+
+  void after_delivery(const Message& message) override {
+    if (context_) after_event(message.dest, false);
+  }
+
+  void after_timers(const std::string& node) override {
+    if (!context_) return;
+    timer_first_.erase(node);
+    after_event(node, true);
+    if (std::exchange(waits_for_timer_, false)) plan_operation(Time(0));
+  }
+
+  void expect_timer(const std::string& node) {
+    if (!sees_timers_)
+      context_->scheduler.after(test_.long_fault, [this, node] { after_timers(node); });
+  }
+
+  /// Releases the messages that were waiting for this event.
+  void after_event(const std::string& member, bool is_timer) {
+    if (++trace_.events > max_events)
+      throw NodeFailure("endless", member, "never stops sending messages and setting timers", "",
+                        {});
+    const std::size_t released = std::erase_if(held_, [&](const Held& each) {
+      return each.receiver == member && (is_timer || !each.until_timer);
+    });
+    if (released > 0 || is_timer) context_->network.release(member);
+  }
+
+  // Faults of nodes
+
+  void inject_fault(Deviation fault, const std::string& node) {
+    if (fault == Deviation::cut || fault == Deviation::deaf || fault == Deviation::mute)
+      cut_off(fault, node);
+    else if (fault == Deviation::crashed)
+      crash(node);
+    else
+      stop(fault, node);
+  }
+
+  void cut_off(Deviation fault, const std::string& node) {
+    Cut cut;
+    for (const std::string& other : cluster_->ids()) {
+      if (other == node) continue;
+      if (fault != Deviation::deaf) cut.insert({node, other});
+      if (fault != Deviation::mute) cut.insert({other, node});
+    }
+    // Faults may overlap, so each op has all links that are cut from then on.
+    const auto record = [this] {
+      const auto& cuts = context_->network.faults().cut;
+      const Cut links(cuts.begin(), cuts.end());
+      context_->recorder.record_fault(links.empty() ? "stop-partition" : "start-partition",
+                                      links.empty() ? Json() : Json{{"cut", links}});
+    };
+    context_->network.faults().add_cut(cut);
+    hasher_.add(node, to_string(fault), context_->scheduler.now());
+    record();
+    end_later(to_string(fault) + ' ' + node, [=, this] {
+      context_->network.faults().remove_cut(cut);
+      record();
+    });
+  }
+
+  void stop(Deviation fault, const std::string& node) {
+    const bool pauses = fault == Deviation::paused;
+    const FaultKind& kind = fault_kind(pauses ? "pause" : "kill");
+    stopped_[node] = &kind;
+    if (pauses)
+      cluster_->pause(node);
+    else
+      cluster_->kill(node);
+    // Faults may overlap, so each op has all nodes that are stopped from then on.
+    const auto record = [this, node, &kind](const std::string& f) {
+      hasher_.add(node, f, context_->scheduler.now());
+      Json nodes = Json::array();
+      for (const auto& [stopped, how] : stopped_)
+        if (how == &kind) nodes.push_back(stopped);
+      context_->recorder.record_fault(nodes.empty() ? kind.end_f : kind.begin_f,
+                                      nodes.empty() ? Json() : nodes);
+    };
+    record(kind.begin_f);
+    const auto end = [this, node, pauses, record, &kind] {
+      stopped_.erase(node);
+      record(kind.end_f);
+      if (pauses)
+        cluster_->resume(node);
+      else
+        cluster_->restart(node);
+    };
+    if (fault == Deviation::killed)
+      end();
+    else
+      end_later(to_string(fault) + ' ' + node, end);
+  }
+
+  bool can_crash(const std::string& node) const {
+    const std::size_t count = cluster_->ids().size();
+    return contains(test_.options.faults, "crash-stop") && !stopped_.contains(node) &&
+           count - cluster_->survivors().size() < max_crashes(count);
+  }
+
+  void crash(const std::string& node) {
+    const FaultKind& kind = fault_kind("crash-stop");
+    stopped_[node] = &kind;
+    cluster_->crash(node);
+    hasher_.add(node, kind.begin_f, context_->scheduler.now());
+    context_->recorder.record_fault(kind.begin_f, Json::array({node}));
+  }
+
+  void end_later(const std::string& fault, std::function<void()> end) {
+    const std::uint64_t number = ++last_fault_;
+    const Time when = context_->scheduler.now() + test_.long_fault;
+    faults_[number] = {fault, when, std::move(end)};
+    context_->scheduler.at(when, [this, number] {
+      if (auto over = faults_.extract(number)) over.mapped().end();
+      end_if_over();
+    });
+  }
+
+  // Operations
+
+  bool next_can_begin() const {
+    return begun_ < test_.script.size() && begun_ > 0 &&
+           workers_->at(test_.script[begun_].thread).free();
+  }
+
+  void plan_operation() {
+    if (begun_ < test_.script.size()) plan_operation(test_.script[begun_].wait);
+  }
+
+  /// Begins the next operation after this time, unless it is late or its client is busy.
+  void plan_operation(Time wait) {
+    if (next_operation_) return;
+    const Time handling_time = sees_timers_ ? Time(1) : 10ms;  // for the last operation's messages
+    next_operation_ = context_->scheduler.now() + wait + handling_time;
+    context_->scheduler.at(*next_operation_, [this, number = begun_] {
+      next_operation_.reset();
+      if (begun_ != number) return plan_operation();  // it has begun early
+      if (!workers_->at(test_.script[begun_].thread).free()) return;
+      const std::string event = fmt::format("operation {} of the script", begun_ + 1);
+      waits_for_timer_ = has_choice_points() && pass_choice_point({Deviation::late}, event, "");
+      if (!waits_for_timer_) return begin_operation();
+      expect_timer(cluster_->ids().front());
+    });
+  }
+
+  void begin_operation() {
+    const ScriptedOperation& operation = test_.script[begun_++];
+    waits_for_timer_ = false;
+    hasher_.add("operations", "begin", context_->scheduler.now());
+    workers_->at(operation.thread).perform(operation.invocation, [this, number = begun_] {
+      ++ended_;
+      hasher_.add("operations", fmt::format("end {}", number), context_->scheduler.now());
+      if (!waits_for_timer_) plan_operation();
+      end_if_over();
+    });
+    plan_operation();
+  }
+
+  void close() {
+    // An idle node has no event before which it could crash.
+    for (const std::string& node : cluster_->ids()) {
+      if (!can_crash(node)) continue;
+      hasher_.add(node, "end of the window", context_->scheduler.now());
+      if (pass_choice_point({Deviation::crashed}, "the end of the window", node)) crash(node);
+    }
+    closed_ = true;
+    timer_first_.clear();
+    held_.clear();
+    for (const std::string& node : cluster_->ids()) context_->network.release(node);
+    for (const std::string& service : service_names) context_->network.release(service);
+    for (auto& [number, fault] : std::exchange(faults_, {})) fault.end();
+    waits_for_timer_ = false;
+    plan_operation();
+    end_if_over();
+  }
+
+  void end_if_over() {
+    if (closed_ && ended_ == test_.script.size() && on_over_) std::exchange(on_over_, nullptr)();
+  }
+
+  const ExploredTest& test_;
+  const Schedule& schedule_;
+  RunTrace& trace_;
+  const StateHashes* known_;
+  /// Whether nodes report their timers. Processes do not: what waits for the next timer of a node
+  /// then waits as long as a fault lasts.
+  const bool sees_timers_ = !is_traced(test_.options);
+  // Null until it begins.
+  const TestContext* context_ = nullptr;
+  Cluster* cluster_ = nullptr;
+  Workers* workers_ = nullptr;
+  std::function<void()> on_over_;
+  bool closed_ = false;  ///< the window is over
+
+  std::uint32_t next_choice_point_ = 0;
+  StateHasher hasher_;
+  std::map<std::string, int> messages_;  ///< how many of each sender, type and receiver
+
+  std::vector<Held> held_;
+  std::set<std::string> timer_first_;  ///< nodes whose messages wait for their next timer
+  std::map<std::string, const FaultKind*> stopped_;  ///< the nodes that are paused or dead
+  std::map<std::uint64_t, ActiveFault> faults_;
+  std::uint64_t last_fault_ = 0;
+
+  std::size_t begun_ = 0;  ///< operations
+  std::size_t ended_ = 0;
+  bool waits_for_timer_ = false;        ///< the next operation
+  std::optional<Time> next_operation_;  ///< when it begins, if that is decided
+};
+
+}  // namespace
+
+std::shared_ptr<Director> make_director(const ExploredTest& test, const Schedule& schedule,
+                                        RunTrace& trace, const StateHashes* known) {
+  return std::make_shared<ScheduledDirector>(test, schedule, trace, known);
+}
+
+}  // namespace eddy

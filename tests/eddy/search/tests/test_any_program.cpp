@@ -1,0 +1,222 @@
+// Programs in other languages, in virtual time. CMake defines PROGRAMS as the folder that has them.
+
+#include <unistd.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/run/run.hpp"
+#include "tests/eddy/search/process_pool.hpp"
+#include "tests/eddy/search/sweep.hpp"
+
+using namespace eddy;
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// A folder for what the compilers write.
+struct Folder {
+  fs::path path = fs::temp_directory_path() / ("any-program-" + std::to_string(getpid()));
+  Folder() { fs::create_directories(path); }
+  ~Folder() { fs::remove_all(path); }
+};
+
+/// Whether the shell can run this; else the test says that something is left out.
+bool succeeds(const std::string& command) {
+  if (std::system((command + " >/dev/null 2>&1").c_str()) == 0) return true;
+  WARN("left out, as this fails: " << command);
+  return false;
+}
+
+bool can_trace() {
+  const std::string obstacle = why_not_traced("/bin/sh");
+  if (!obstacle.empty()) WARN("left out: " << obstacle);
+  return obstacle.empty();
+}
+
+std::string go_node(const Folder& folder, const std::string& source = "node.go") {
+  return "GOCACHE=" BUILD "/go-cache go build -o " + (folder.path / "node").string() +
+         " " PROGRAMS "/" + source;
+}
+
+TestOptions test_of(const std::string& workload, const fs::path& bin) {
+  TestOptions options;
+  options.workload = workload;
+  options.bin = bin;
+  options.simulate = true;
+  options.node_count = 1;
+  options.concurrency = "4";
+  options.rate = 50;
+  options.time_limit_s = 10;
+  options.nemesis_interval_s = 3;
+  return options;
+}
+
+/// Each of the bugs must show within 50 seeds.
+void find_bugs(const fs::path& bin) {
+  TestOptions once = test_of("broadcast", bin);
+  once.node_count = 3;
+  once.faults = {"partition"};
+  once.node_arguments = {"sends-once"};
+  TestOptions counter = test_of("g-counter", bin);
+  counter.latency_ms = 5;
+  counter.node_arguments = {"reads-then-writes"};
+  TestOptions early = test_of("g-set", bin);
+  early.faults = {"kill"};
+  early.node_arguments = {"acks-early"};
+  TestOptions threads = test_of("g-counter", bin);
+  threads.rate = 200;  // about every second seed finds the race; at 50, one in twenty
+  threads.node_arguments = {"two-threads"};
+  for (const TestOptions& test : {once, counter, early, threads}) {
+    INFO(test.bin << ' ' << test.node_arguments[0]);
+    const SweepResult found = sweep(test, {50, false, processor_count()}, [](const auto&) {});
+    CHECK(found.failed.size() == 1);
+  }
+}
+
+/// The history of a run in a process of its own.
+std::string history_of(const TestOptions& options) {
+  const JobResult job = run_job([&] { return Json(to_jsonl(run_trial(options).history)); });
+  CHECK(job.error == "");
+  return job.value.is_string() ? job.value.get<std::string>() : "";
+}
+
+void check_repeats(TestOptions options) {
+  INFO(options.bin);
+  options.node_count = 2;
+  options.concurrency = "10n";
+  options.faults = {"partition", "loss", "kill", "pause", "skew", "power-failure"};
+  const std::string first = history_of(options);
+  CHECK(first.size() > 10'000);
+  CHECK(history_of(options) == first);
+}
+
+}  // namespace
+
+TEST_CASE("classic bugs of a node in Python show within 50 seeds", "[.slow]") {
+  if (can_trace()) find_bugs(PROGRAMS "/node.py");
+}
+
+TEST_CASE("a power failure takes what was not synced", "[.slow]") {
+  if (!can_trace()) return;
+  // For SQLite this is what its documentation says
+  // (https://sqlite.org/pragma.html#pragma_synchronous).
+  const std::pair<std::string, bool> loses_values[] = {
+      {"log", false},
+      {"unsynced-log", true},
+      {"rename", false},
+      {"unsynced-rename", true},
+      {"sqlite delete extra", false},
+      {"sqlite delete full", true},
+      {"sqlite truncate full", false},
+      {"sqlite wal full", false},
+      {"sqlite wal normal", true},
+  };
+  for (const auto& [how, loses] : loses_values)
+    for (const char* const fault : {"kill", "power-failure"}) {
+      INFO(how << ' ' << fault);
+      TestOptions options = test_of("broadcast", PROGRAMS "/files.py");
+      options.concurrency = "20";
+      options.faults = {fault};
+      std::istringstream words(how);
+      for (std::string word; words >> word;) options.node_arguments.push_back(word);
+      const SweepResult found = sweep(options, {20, false, processor_count()}, [](const auto&) {});
+      // In some seeds the only node is dead for most of the load.
+      const bool has_failed = std::ranges::any_of(
+          found.failed, [](const auto& seed) { return seed.second.kind != "inconclusive"; });
+      CHECK(has_failed == (loses && options.faults[0] == "power-failure"));
+      if (!has_failed) CHECK(found.passed >= 10);
+    }
+}
+
+TEST_CASE("classic bugs of a node in Go show within 50 seeds", "[.slow]") {
+  const Folder folder;
+  if (can_trace() && succeeds(go_node(folder))) find_bugs(folder.path / "node");
+}
+
+TEST_CASE("a seed gives the same history in every language", "[.slow]") {
+  if (!can_trace()) return;
+  const Folder folder;
+  TestOptions python = test_of("broadcast", PROGRAMS "/node.py");
+  python.node_arguments = {"none"};
+  check_repeats(python);
+  TestOptions files = test_of("broadcast", PROGRAMS "/files.py");
+  files.node_arguments = {"rename"};
+  check_repeats(files);
+  if (succeeds(go_node(folder))) {
+    python.bin = folder.path / "node";
+    check_repeats(python);
+  }
+  if (succeeds("node --version")) check_repeats(test_of("echo", PROGRAMS "/echo.js"));
+  if (succeeds("ruby --version")) check_repeats(test_of("echo", PROGRAMS "/echo.rb"));
+  if (succeeds("javac -d " + folder.path.string() + " " PROGRAMS "/Echo.java")) {
+    const fs::path script = folder.path / "java";
+    std::ofstream(script) << "#!/bin/sh\nexec java -cp " << folder.path.string() << " Echo\n";
+    fs::permissions(script, fs::perms::owner_all);
+    check_repeats(test_of("echo", script));
+  }
+}
+
+TEST_CASE("the variables of the shell do not decide the run of a Go node", "[.slow]") {
+  const Folder folder;
+  if (!can_trace() || !succeeds(go_node(folder))) return;
+  TestOptions options = test_of("broadcast", folder.path / "node");
+  options.rate = 200;  // enough to collect garbage
+  options.node_arguments = {"none"};
+  const std::string first = history_of(options);
+  setenv("ANDROID_HOME", std::string(50'000, 'x').c_str(), 1);
+  CHECK((history_of(options) == first));
+  unsetenv("ANDROID_HOME");
+}
+
+TEST_CASE("a Go node that busy-waits passes, with a note", "[.slow]") {
+  const Folder folder;
+  if (!can_trace() || !succeeds(go_node(folder, "busy.go"))) return;
+  TestOptions options = test_of("echo", folder.path / "node");
+  options.rate = 5;
+  options.availability = 1;
+  const Results results = run_trial(options).results;
+  CHECK(results.passed());
+  CHECK(results.notes.at(0).starts_with("n0 busy-waited"));
+}
+
+TEST_CASE("a sweep that passes says if its seeds may not repeat") {
+  if (!can_trace()) return;
+  TestOptions options = test_of("broadcast", "/bin/sh");
+  options.time_limit_s = 1;
+  options.node_arguments = {"-c", "head /proc/sys/kernel/random/uuid >&2; exec $0",
+                            PROGRAMS "/node.py"};
+  const SweepResult found = sweep(options, {2}, [](const auto&) {});
+  CHECK(found.passed == 2);
+  CHECK(found.notes.size() == 1);
+}
+
+TEST_CASE("replies of nodes with the same data may have different ids") {
+  if (!can_trace()) return;
+  const Folder folder;
+  const fs::path node = folder.path / "node.py";
+  std::ofstream(node) << R"py(#!/usr/bin/env python3
+import json, os, sys
+msg_id = os.getpid()
+for line in sys.stdin:
+    request = json.loads(line)
+    body = request["body"]
+    me = body.get("node_id", request["dest"])
+    msg_id += 1
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "msg_id": msg_id}
+    if "txn" in body:
+        reply["txn"] = body["txn"]
+    print(json.dumps({"src": me, "dest": request["src"], "body": reply}), flush=True)
+)py";
+  fs::permissions(node, fs::perms::owner_all);
+  TestOptions options = test_of("txn-rw-register", node);
+  options.node_count = 2;
+  options.time_limit_s = 1;
+  options.strict = true;
+  CHECK(run_trial(options).converged == true);
+}

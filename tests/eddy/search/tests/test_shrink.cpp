@@ -1,0 +1,183 @@
+// CMake defines EDDY_BROKEN_NODE as the path of a node that has a bug of choice, and PROGRAMS as
+// the folder of nodes in other languages.
+
+#include <signal.h>
+
+#include <algorithm>
+#include <set>
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/report/diagnosis.hpp"
+#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/run/run.hpp"
+#include "tests/eddy/search/shrink.hpp"
+
+using namespace eddy;
+
+namespace {
+
+using Numbers = std::vector<std::size_t>;
+
+TestOptions failing(const std::string& workload, const std::string& bug) {
+  TestOptions options;
+  options.workload = workload;
+  options.simulate = true;
+  options.bin = EDDY_BROKEN_NODE;
+  options.node_arguments = {"--bug", bug};
+  options.node_count = 1;
+  options.concurrency = "4";
+  options.rate = 50;
+  options.time_limit_s = 5;
+  return options;
+}
+
+struct Shrunk {
+  TestOptions test;
+  Trial trial;
+  std::size_t operations = 0;
+};
+
+/// Shrinks the test, and checks that the result fails alike.
+Shrunk shrunk(const TestOptions& options) {
+  const Trial before = run_trial(options);
+  Shrunk result;
+  result.test = shrink(options, before, [](const std::string&) {});
+  result.trial = run_trial(result.test);
+  result.operations = operations_done(result.test, result.trial.history).size();
+  INFO(summary(result.trial.results));
+  CHECK(result.trial.results.fails_like(before.results));
+  return result;
+}
+
+}  // namespace
+
+TEST_CASE("delta debugging finds the items that fail together") {
+  Numbers hundred;
+  for (std::size_t i = 0; i < 100; ++i) hundred.push_back(i);
+  const auto contains_all = [](const Numbers& wanted) {
+    return [wanted](const Numbers& numbers) {
+      return std::includes(numbers.begin(), numbers.end(), wanted.begin(), wanted.end());
+    };
+  };
+  for (const Numbers& wanted : {Numbers{}, Numbers{99}, Numbers{13, 77}, Numbers{1, 2, 50, 98}})
+    CHECK(minimize(hundred, contains_all(wanted)) == wanted);
+}
+
+TEST_CASE("the last reads are no operations to remove, even if they are not marked as final") {
+  TestOptions options = failing("g-set", "dropped-value");
+  CHECK(shrunk(options).test.time_limit_s < options.time_limit_s);
+}
+
+TEST_CASE("shrinking keeps the anomaly and leaves little else") {
+  TestOptions options = failing("broadcast", "dropped-value");
+  options.node_count = 3;
+  options.faults = {"pause", "slow"};
+  const Shrunk smallest = shrunk(options);
+  CHECK(smallest.test.faults.empty());
+  CHECK(smallest.test.node_count == 1);
+  CHECK(smallest.operations <= 5);
+
+  options = failing("txn-rw-register", "none");
+  options.node_count = 2;  // these know nothing of each other
+  options.concurrency = "2";
+  CHECK(shrunk(options).operations == 2);
+}
+
+TEST_CASE("shrinking first cuts the test at the witness, and then keeps only its key") {
+  TestOptions options = failing("kafka", "skipped-offset");
+  options.rate = 300;
+  const Trial failed = run_trial(options);
+  bool was_raised = false;
+  catch_interrupts();
+  const TestOptions cut = shrink(options, failed, [&](const std::string& progress) {
+    if (contains(progress, "trial 3,") && !std::exchange(was_raised, true)) raise(SIGINT);
+  });
+  clear_interrupt();
+  CHECK(cut.time_limit_s < 1);
+  CHECK(cut.operations.has_value());
+}
+
+TEST_CASE("shrinking keeps what the workload and each anomaly need") {
+  TestOptions registers = failing("lin-kv", "stale-value");
+  registers.node_count = 2;
+  CHECK(worker_count(shrunk(registers).test) == 2);  // two clients per node
+
+  TestOptions echo = failing("echo", "none");
+  echo.node_count = 3;
+  echo.availability = 1;
+  echo.faults = {"slow", "kill"};
+  echo.seed = 1;
+  const Shrunk smallest = shrunk(echo);
+  CHECK(smallest.trial.results.anomalies() == std::set<std::string>{"availability"});
+  CHECK(smallest.test.faults == std::vector<std::string>{"kill"});
+}
+
+TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too") {
+  TestOptions options = failing("broadcast", "none");
+  options.rate = 0;
+  options.node_count = 5;
+  CHECK(shrunk(options).test.node_count == 1);
+  const Shrunk failed = shrunk(failing("echo", "unknown-destination"));
+  CHECK(contains(summary(failed.trial.results), "there is no 'n99'"));
+  CHECK(failed.operations == 1);
+}
+
+TEST_CASE("shrinking stops when it has done the allowed work") {
+  const TestOptions options = failing("broadcast", "dropped-value");
+  std::set<std::string> trials;  // their lines of progress
+  const auto count = [&](const std::string& line) { trials.insert(line); };
+  const TestOptions smallest = shrink(options, run_trial(options), count, 5000);
+  CHECK((!trials.empty() && trials.size() <= 5));
+  CHECK(run_trial(smallest).results.verdict == Verdict::invalid);
+}
+
+TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
+  if (!why_not_traced("/bin/sh").empty()) return;
+  TestOptions options = failing("broadcast", "");
+  options.bin = PROGRAMS "/node.py";
+  options.node_arguments = {"sends-once"};
+  options.node_count = 3;
+  options.faults = {"partition"};
+  std::set<std::string> trials;  // their lines of progress
+  const TestOptions smallest =
+      shrink(options, run_trial(options), [&](const std::string& line) { trials.insert(line); });
+  CHECK(smallest.operations->size() == 1);
+  CHECK(run_trial(smallest).results.explanations.at(0).kind == "lost");
+  CHECK(trials.size() <= 20);
+}
+
+TEST_CASE("an interrupt ends shrinking, and the smallest test so far stays") {
+  const TestOptions options = failing("broadcast", "dropped-value");
+  const Trial failed = run_trial(options);
+  catch_interrupts();
+  const TestOptions smallest = shrink(options, failed, [](const std::string& progress) {
+    if (contains(progress, "trial 5,")) raise(SIGINT);
+  });
+  CHECK(clear_interrupt());
+  CHECK(operations_done(smallest, run_trial(smallest).history).size() <
+        operations_done(options, failed.history).size());
+}
+
+TEST_CASE("a timeline has operations and messages in the order of time") {
+  TestOptions options = failing("g-counter", "lost-update");
+  options.time_limit_s = 1;
+  MessageLog messages;
+  Hooks hooks;
+  hooks.on_network_event = [&](const NetworkEvent& event) { messages.observe(event); };
+  const Trial trial = run_trial(options, hooks);
+  const Timeline all = timeline(trial, messages);
+  const std::vector<std::string>& lines = all.lines;
+  CHECK(std::is_sorted(lines.begin(), lines.end(), [](const auto& a, const auto& b) {
+    return std::stod(a) < std::stod(b);  // each begins with its time
+  }));
+  const auto count = [&](const std::string& part) {
+    return std::count_if(lines.begin(), lines.end(),
+                         [&](const std::string& line) { return contains(line, part); });
+  };
+  CHECK(count(" of n0: ") == static_cast<std::ptrdiff_t>(trial.history.size()));
+  CHECK(count("lin-kv") > 0);
+  CHECK(lines.size() > 50);
+  CHECK(excerpt(all).size() <= 40);
+}

@@ -1,0 +1,232 @@
+#include <fmt/format.h>
+
+#include <limits>
+#include <memory>
+
+#include "tests/eddy/check/kafka/kafka_history.hpp"
+#include "tests/eddy/workloads/key_pool.hpp"
+#include "tests/eddy/workloads/workload.hpp"
+
+namespace eddy {
+namespace {
+
+template <bool (*matches)(const Json&)>
+bool is_object_of(const Json& json) {
+  return json.is_object() && std::all_of(json.begin(), json.end(), matches);
+}
+
+bool is_record(const Json& json) {
+  return json.is_array() && json.size() == 2 && is_int64(json[0]);
+}
+
+constexpr Shape offsets_by_key = {"an object of keys and offsets, integers within 64 bits",
+                                  is_object_of<is_int64>};
+constexpr Shape records_by_key = {
+    "an object of keys and lists of [offset, message], offsets within 64 bits",
+    is_object_of<is_list_of<is_record>>};
+
+/// The highest offset of each key in the reply to a poll, {key: [[offset, message], ...], ...}; -1
+/// if the key's list is empty.
+Offsets highest_offsets(const Json& messages_by_key) {
+  Offsets highest;
+  for (const auto& [key, messages] : messages_by_key.items()) {
+    update_max(highest, key, -1);
+    for (const Json& message : messages) update_max(highest, key, message[0].get<std::int64_t>());
+  }
+  return highest;
+}
+
+Invocation poll_invocation() {
+  return {"poll", Json::array({Json::array({"poll"})})};
+}
+
+/// A producer and consumer. Each poll continues where the last one ended, and commits the offsets
+/// that it reached. A crash sends nothing and ends as info, so that a new client takes over.
+class KafkaClient {
+ public:
+  void operator()(const Invocation& invocation, ClientPort& port, Done done) {
+    if (invocation.f == "send") return send(invocation, port, done);
+    if (invocation.f == "poll") return poll(invocation, port, done);
+    if (invocation.f == "assign") return assign(invocation, port, done);
+    done({OpType::info, invocation.value});  // crash
+  }
+
+ private:
+  void send(const Invocation& invocation, ClientPort& port, Done done) {
+    const Json& key = invocation.value.at(0).at(1);
+    const Json& message = invocation.value.at(0).at(2);
+    call(port, invocation,
+         {{{"type", "send"}, {"key", key}, {"msg", message}},
+          {"send_ok", {{"offset", shape::integer}}}},
+         done, [=](const Json& reply) {
+           const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
+           done({OpType::ok, Json::array({sent})});
+         });
+  }
+
+  void poll(const Invocation& invocation, ClientPort& port, Done done) {
+    const auto on_reply = [this, invocation, &port, done](const Json& reply) {
+      const Json& messages = reply["msgs"];
+      Completion polled = {OpType::ok, Json::array({Json::array({"poll", messages})})};
+      Json commits = Json::object();
+      for (const auto& [key, offset] : highest_offsets(messages)) {
+        if (!next_offsets_.contains(key)) polled.unrequested.push_back(key);
+        const bool is_last = offset == std::numeric_limits<std::int64_t>::max();
+        update_max(next_offsets_, key, is_last ? offset : offset + 1);
+        if (!messages[key].empty()) commits[key] = offset;
+      }
+      if (commits.empty()) return done(polled);
+      const auto fail = [done](Completion end) {
+        if (!end.error.is_array()) return done(end);
+        const char* const what = end.error[0] == malformed_reply ? "" : " was refused";
+        end.error[1] = fmt::format("`commit_offsets`{}: {}", what, end.error[1].get<std::string>());
+        done(end);
+      };
+      call(port, invocation,
+           {{{"type", "commit_offsets"}, {"offsets", commits}}, {"commit_offsets_ok"}}, fail,
+           [done, polled](const Json&) { done(polled); });
+    };
+    call(port, invocation,
+         {{{"type", "poll"}, {"offsets", next_offsets_}}, {"poll_ok", {{"msgs", records_by_key}}}},
+         done, on_reply);
+  }
+
+  /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
+  /// offset: Maelstrom's client asks for it, too, but never finds it in the reply.
+  void assign(const Invocation& invocation, ClientPort& port, Done done) {
+    const auto finish = [this, keys = invocation.value, done](const Json& committed) {
+      Offsets assigned;
+      for (const std::string key : keys) assigned[key] = next_offsets_[key];  // 0 for a new key
+      next_offsets_ = assigned;
+      done({OpType::ok, keys, nullptr, committed});
+    };
+    if (invocation.seek_to_beginning) {
+      next_offsets_.clear();
+      return finish(nullptr);
+    }
+    call(port, invocation,
+         {{{"type", "list_committed_offsets"}, {"keys", invocation.value}},
+          {"list_committed_offsets_ok", {{"offsets", offsets_by_key}}},
+          OnError::always_fail},
+         done, [finish](const Json& reply) { finish(reply["offsets"]); });
+  }
+
+  Offsets next_offsets_;  ///< where the next poll begins, for each assigned key
+};
+
+/// Removes the key if this offset is not below its own.
+void remove_reached(Offsets& offsets, const std::string& key, std::int64_t reached) {
+  const auto found = offsets.find(key);
+  if (found != offsets.end() && found->second <= reached) offsets.erase(found);
+}
+
+Json keys_of(const Offsets& offsets) {
+  Json keys = Json::array();
+  for (const auto& [key, offset] : offsets) keys.push_back(key);
+  return keys;
+}
+
+class KafkaGenerator {
+ public:
+  explicit KafkaGenerator(const WorkloadOptions& options)
+      : concurrency_(options.concurrency),
+        p_assign_(options.strict ? 1.0 / 6 : 1.0 / 64),
+        pool_(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key) {}
+
+  /// Sends and polls in equal parts. Now and then an operation is preceded by an assign of its key.
+  Invocation next(int /*thread*/, Random& random) {
+    if (!upcoming_) upcoming_ = pool_.next(random);
+    const std::string key = std::to_string(upcoming_->key);
+    if (random.chance(p_assign_)) return assign(key, random);
+    const KeyPool::Access access = *std::exchange(upcoming_, std::nullopt);
+    if (!access.is_write) return poll_invocation();
+    return {"send", Json::array({Json::array({"send", key, access.value})})};
+  }
+
+  void observe(const Op& op) {
+    if (op.type != OpType::ok) return;
+    if (op.f == "send") {
+      const Json& send = op.value[0];  // ["send", key, [offset, message]]
+      update_max(highest_, send[1], send[2][0]);
+      update_max(unpolled_, send[1], send[2][0]);
+    } else if (op.f == "poll") {
+      const auto consumer = consumers_.find(static_cast<int>(op.process % concurrency_));
+      for (const auto& [key, offset] : highest_offsets(op.value[0][1])) {
+        update_max(highest_, key, offset);
+        remove_reached(unpolled_, key, offset);
+        if (consumer != consumers_.end()) remove_reached(consumer->second.unread, key, offset);
+      }
+    }
+  }
+
+  /// Each thread gets a new client and polls all keys from the beginning, until it has read
+  /// everything that was known when it began.
+  std::optional<FinalStep> next_final(int thread, Random& random) {
+    Consumer& consumer = consumers_.try_emplace(thread, Consumer{highest_}).first->second;
+    if (consumer.unread.empty()) return std::nullopt;
+    switch (consumer.steps++) {
+      case 0:
+        return FinalStep{{"crash", nullptr}};
+      case 1:
+        return FinalStep{
+            {.f = "assign", .value = keys_of(consumer.unread), .seek_to_beginning = true}};
+      case 2:
+        return FinalStep{poll_invocation()};
+      default:
+        return FinalStep{poll_invocation(), random.between(0ms, 400ms)};
+    }
+  }
+
+ private:
+  /// A thread in the final phase.
+  struct Consumer {
+    Offsets unread;  ///< the offsets that it has not reached yet
+    int steps = 0;
+  };
+
+  /// One assign in three also takes all keys with messages that no poll has returned yet.
+  Invocation assign(const std::string& key, Random& random) const {
+    Json keys = Json::array({key});
+    if (random.chance(1.0 / 3))
+      for (const auto& [unpolled, offset] : unpolled_)
+        if (unpolled != key) keys.push_back(unpolled);
+    return {"assign", keys};
+  }
+
+  int concurrency_;
+  /// A client polls and commits only its assigned keys, so with Maelstrom's rare assigns most polls
+  /// of a short test request nothing.
+  double p_assign_;
+  KeyPool pool_;
+  std::optional<KeyPool::Access> upcoming_;
+  Offsets highest_;                    ///< sent or polled, of every key
+  Offsets unpolled_;                   ///< sent, of the keys that no poll has read that far
+  std::map<int, Consumer> consumers_;  ///< by thread
+};
+
+Workload make_kafka(const WorkloadOptions& options) {
+  const auto generator = std::make_shared<KafkaGenerator>(options);
+  return {.next = std::bind_front(&KafkaGenerator::next, generator),
+          .client = KafkaClient(),
+          .crash_interval = Time(30s) / options.concurrency,
+          .observe = std::bind_front(&KafkaGenerator::observe, generator),
+          .next_final = std::bind_front(&KafkaGenerator::next_final, generator),
+          .final_time_limit = 10s};
+}
+
+/// A poll of every log from its beginning, and the committed offsets.
+std::vector<Json> read_all_logs(const History& history) {
+  Offsets offsets;
+  for (const Op& op : history)
+    if (op.f == "send") offsets[op.value.at(0).at(1)] = 0;
+  return {{{"type", "poll"}, {"offsets", offsets}},
+          {{"type", "list_committed_offsets"}, {"keys", keys_of(offsets)}}};
+}
+
+}  // namespace
+
+WorkloadKind kafka_kind() {
+  return {.checker = kafka_checker(), .make = make_kafka, .convergence_requests = read_all_logs};
+}
+
+}  // namespace eddy
