@@ -20,7 +20,7 @@ struct Partition {
   Offset high_watermark = 0;  ///< the messages below it are final, and polls may return them
 };
 
-struct State {
+struct BrokerState {
   std::map<std::string, Partition> partitions;  ///< by key
   Offsets committed;
 };
@@ -37,7 +37,7 @@ class Broker {
   virtual void commit(Offsets offsets, std::function<void()> done) = 0;
 
   /// Calls back with this node's state.
-  virtual void read(std::function<void(const State&)> done) = 0;
+  virtual void read(std::function<void(const BrokerState&)> done) = 0;
 
  protected:
   bool is_committed(const std::string& key, Offset offset) const {
@@ -45,7 +45,7 @@ class Broker {
     return found != state_.committed.end() && found->second >= offset;
   }
 
-  State state_;
+  BrokerState state_;
 };
 
 /// Stores everything in lin-kv before acknowledging it. Offsets are dense.

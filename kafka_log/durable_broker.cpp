@@ -29,7 +29,7 @@ class DurableBroker : public Broker {
     log_.submit(offsets, [done](const Json&) { done(); });
   }
 
-  void read(std::function<void(const State&)> done) override {
+  void read(std::function<void(const BrokerState&)> done) override {
     log_.read([this, done] { done(state_); });
   }
 

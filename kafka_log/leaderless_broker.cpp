@@ -48,7 +48,7 @@ class LeaderlessBroker : public Broker {
     done();
   }
 
-  void read(std::function<void(const State&)> done) override { done(state_); }
+  void read(std::function<void(const BrokerState&)> done) override { done(state_); }
 
  private:
   struct Key {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# gallery.sh DIR: makes a folder of reports that any web host can show as it is. The runs are in gallery.txt.
+# gallery.sh DIR: makes a directory of reports that any web host can show as it is. The runs are in gallery.txt.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 (($# == 1)) && [[ $1 != -* ]] || { sed -n 's/^# //p;3q' "$0" && exit 254; }

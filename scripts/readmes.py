@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""readmes.py [--in FOLDER] [FILE...]: runs the commands in the documents of a built tree.
+"""readmes.py [--in DIRECTORY] [FILE...]: runs the commands in the documents of a built tree.
 
-Runs every ```sh block of the READMEs, or of these files, in a folder with links to the tree, or in FOLDER.
+Runs every ```sh block of the READMEs, or of these files, in a directory with links to the tree, or in DIRECTORY.
 A block must succeed, or end with status 1 after the comment <!-- fails -->. Its output must contain each line
 of the next ```text block, except "...". Commands that build, take minutes or need Maelstrom are left out.
 """
@@ -34,11 +34,11 @@ def blocks_of(document):
     return [block for block in blocks if block[0]]
 
 
-def run_file(file, folder):
+def run_file(file, directory):
     """Returns the number of blocks, and a report of each that does not do what the text says."""
     blocks, failures = blocks_of((ROOT / file).read_text()), []
     for commands, expected, shown in blocks:
-        done = subprocess.run(["bash", "-euc", commands], cwd=folder, text=True,
+        done = subprocess.run(["bash", "-euc", commands], cwd=directory, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         missing = [line for line in shown.splitlines() if line != "..." and line.strip() not in done.stdout]
         if done.returncode != expected or missing:
@@ -49,12 +49,12 @@ def run_file(file, folder):
 
 
 def run_apart(file):
-    """Runs a file's commands in a folder of their own, so that no two files write into one store."""
-    with tempfile.TemporaryDirectory() as folder:
+    """Runs a file's commands in a directory of their own, so that no two files write into one store."""
+    with tempfile.TemporaryDirectory() as directory:
         for entry in ROOT.iterdir():
             if entry.name != "store":
-                os.symlink(entry, pathlib.Path(folder, entry.name))
-        return run_file(file, folder)
+                os.symlink(entry, pathlib.Path(directory, entry.name))
+        return run_file(file, directory)
 
 
 def main(arguments):

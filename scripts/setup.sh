@@ -7,9 +7,9 @@ set -euo pipefail
 
 packages=("$@")
 need() { # package, program or header that it brings
-  local folder
+  local directory
   ! command -v "$2" >/dev/null || return 0
-  for folder in /usr /usr/local /opt/homebrew; do [[ ! -e $folder/include/$2 ]] || return 0; done
+  for directory in /usr /usr/local /opt/homebrew; do [[ ! -e $directory/include/$2 ]] || return 0; done
   packages+=("$1")
 }
 need cmake cmake

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # sweep.sh HOSTS SEEDS OPTIONS: runs `eddy test --simulate OPTIONS` with the seeds 1 to SEEDS, rounded up to hundreds, on
 # many machines, and prints which seeds fail. HOSTS is a comma-separated list for GNU parallel, where `:` is this
-# machine. Each needs this folder, built, at the same path. tests/eddy/README.md shows the same for Slurm.
+# machine. Each needs this directory, built, at the same path. tests/eddy/README.md shows the same for Slurm.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 (($# > 2)) || { sed -n 's/^# //p;4q' "$0" && exit 254; }

@@ -31,10 +31,10 @@ def row(what, value, unit):
     print(f"{what:<52} {float(f'{value:.3g}'):10,g} {unit}", flush=True)
 
 
-def bench_nodes(build, folder):
+def bench_nodes(build, directory):
     def lines(name, bodies):
         init = {"type": "init", "msg_id": 0, "node_id": "n0", "node_ids": ["n0", "n1"]}
-        path = folder / name
+        path = directory / name
         with open(path, "w") as file:
             for src, body in [("c0", init), *bodies]:
                 file.write(json.dumps({"src": src, "dest": "n0", "body": body}) + "\n")
@@ -59,17 +59,17 @@ def bench_nodes(build, folder):
         row(f"an entry of the engine, in batches of {size}", us_each("broadcast/broadcast", batches, count), "us")
 
 
-def bench_simulation(build, folder):
+def bench_simulation(build, directory):
     for workload in ("echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"):
-        test = [build / "eddy", "test", "--simulate", "-w", workload, "--store", folder, "--seed", "1",
+        test = [build / "eddy", "test", "--simulate", "-w", workload, "--store", directory, "--seed", "1",
                 "--node-count", "5", "--rate", "200", "--time-limit", "20", "--consistency-models", "causal"]
         fastest = min(cpu_s(test) for _ in range(ROUNDS))
-        results = json.loads((folder / "latest" / "results.json").read_text())
+        results = json.loads((directory / "latest" / "results.json").read_text())
         row(f"{workload}, 5 nodes: operations in a second", results["stats"]["count"] / fastest, "")
 
 
-def bench_build(tree, folder):
-    copy = folder / "tree"
+def bench_build(tree, directory):
+    copy = directory / "tree"
     shutil.copytree(tree, copy, ignore=shutil.ignore_patterns(".git", "build*", "store"))
     environment = {**os.environ, "CCACHE_DISABLE": "1"}
     cpu_s(["cmake", "--preset", "release"], cwd=copy, env=environment)

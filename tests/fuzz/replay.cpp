@@ -1,4 +1,4 @@
-// Runs a fuzzer on all files of a folder, where there is no libFuzzer.
+// Runs a fuzzer on all files of a directory, where there is no libFuzzer.
 
 #include <cstdint>
 #include <cstdio>

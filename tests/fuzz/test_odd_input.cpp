@@ -1,5 +1,5 @@
 // What nodes and users may say, however odd, is judged or refused. CMake defines EDDY_CORPUS as the
-// folder of the labelled histories.
+// directory of the labelled histories.
 
 #include <fstream>
 #include <stdexcept>
@@ -57,16 +57,16 @@ TEST_CASE("any options are refused, or describe a test that can be repeated") {
     TestOptions test;
     test.workload = "broadcast";
     test.bin = "/bin/sh";
-    const std::vector<Option> options = test_options(test);
+    const std::vector<Flag> options = test_flags(test);
     std::string given;
     try {
       for (std::uint64_t left = 1 + random.below(4); left > 0; --left) {
-        const Option option = options[random.below(options.size())];
-        const auto& known = option.choices.empty() || random.chance(0.2) ? words : option.choices;
+        const Flag flag = options[random.below(options.size())];
+        const auto& known = flag.choices.empty() || random.chance(0.2) ? words : flag.choices;
         std::string word = known[random.below(known.size())];
-        if (option.value().is_array()) word += "," + known[random.below(known.size())];
-        given += " --" + option.name + " '" + word + "'";
-        option.set(word);
+        if (flag.value().is_array()) word += "," + known[random.below(known.size())];
+        given += " --" + flag.name + " '" + word + "'";
+        flag.set(word);
       }
       validate(test);
     } catch (const std::invalid_argument&) {
@@ -76,7 +76,7 @@ TEST_CASE("any options are refused, or describe a test that can be repeated") {
     INFO(given);
     REQUIRE_NOTHROW(to_json(test).dump());
     TestOptions again;
-    const std::vector<Option> others = test_options(again);
+    const std::vector<Flag> others = test_flags(again);
     for (std::size_t j = 0; j < options.size(); ++j) {
       const std::string text = options[j].text();
       if (text != others[j].text()) others[j].set(text);

@@ -61,7 +61,7 @@ Hunt parse(const std::string& scenario) {
     else if (name == "deviations")
       hunt.deviations = std::stoul(word);
     else
-      for (const eddy::Option& option : eddy::test_options(hunt.test, {name})) option.set(word);
+      for (const eddy::Flag& flag : eddy::test_flags(hunt.test, {name})) flag.set(word);
   }
   return hunt;
 }

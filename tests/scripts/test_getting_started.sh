@@ -4,10 +4,10 @@
 set -euo pipefail
 command -v go >/dev/null || { echo "go is not installed" && exit 77; }
 source=$(cd "$(dirname "$0")/../.." && pwd)
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
+directory=$(mktemp -d)
+trap 'rm -rf "$directory"' EXIT
 
-cp -r "$source"/tests/examples/{go,python} "$folder"
-ln -s "$1" "$folder/go/eddy"
-(cd "$folder/go" && go build -o bin/ ./...)  # the page begins with a test
-"$source/scripts/readmes.py" --in "$folder/go" tests/eddy/GETTING_STARTED.md
+cp -r "$source"/tests/examples/{go,python} "$directory"
+ln -s "$1" "$directory/go/eddy"
+(cd "$directory/go" && go build -o bin/ ./...)  # the page begins with a test
+"$source/scripts/readmes.py" --in "$directory/go" tests/eddy/GETTING_STARTED.md

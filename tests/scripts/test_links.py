@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """test_links.py ROOT: checks that links in the documents lead to files and headings that exist, and so do paths
-such as `folder/file` in ARCHITECTURE.md and CONTRIBUTING.md."""
+such as `directory/file` in ARCHITECTURE.md and CONTRIBUTING.md."""
 import pathlib
 import re
 import sys

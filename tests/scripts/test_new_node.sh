@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# test_new_node.sh FOLDER INSTALLED: scripts/new_node.sh adds a node to a copy of the tree. The node builds with the
+# test_new_node.sh DIRECTORY INSTALLED: scripts/new_node.sh adds a node to a copy of the tree. The node builds with the
 # library that is INSTALLED, passes its test, and solves echo.
 set -euo pipefail
-folder=$1 installed=$2
+directory=$1 installed=$2
 cd "$(dirname "$0")/../.."
-rm -rf "$folder" && mkdir -p "$folder"
-tar -cf - --exclude='./build*' --exclude=./store --exclude=./.git . | tar -xf - -C "$folder"
-cd "$folder"
+rm -rf "$directory" && mkdir -p "$directory"
+tar -cf - --exclude='./build*' --exclude=./store --exclude=./.git . | tar -xf - -C "$directory"
+cd "$directory"
 
 fails_with() { # text, argument...
   local text=$1 output

@@ -93,7 +93,7 @@ void print(const ExploredTest& test, const Exploration& found) {
 int run_in_store(const ExploredTest& test, const Schedule& schedule,
                  const std::string& store_root) {
   Store store(store_root, workload_name(test.options));
-  SavedTest saved(store, store.folder(), schedule_command(test, schedule));
+  SavedTest saved(store, store.directory(), schedule_command(test, schedule));
   RunTrace trace;
   saved.run(test.options, {.director = make_director(test, schedule, trace)});
   saved.record_schedule(trace.deviations);
@@ -165,16 +165,16 @@ int run(const ExploreArguments& arguments) {
 int explore_command(const Arguments& line) {
   ExploreArguments arguments;
   arguments.test.workload = "";  // it is required
-  std::vector<Option> options = test_options(
+  std::vector<Flag> options = test_flags(
       arguments.test, {"workload", "bin", "node-count", "concurrency", "topology", "seed",
                        "nemesis", "crash-tolerance", "strict", "consistency-models"});
-  for (Option& option : options) {
-    if (option.name == "seed") option.help = "seed for all random choices";
-    if (option.name != "nemesis") continue;
-    option.help = "faults that schedules may contain, comma-separated";
-    option.choices = explorable_faults();
+  for (Flag& flag : options) {
+    if (flag.name == "seed") flag.help = "seed for all random choices";
+    if (flag.name != "nemesis") continue;
+    flag.help = "faults that schedules may contain, comma-separated";
+    flag.choices = explorable_faults();
   }
-  const std::vector<Option> own = {
+  const std::vector<Flag> own = {
       {"operations", &arguments.operations,
        "how many operations to run; the first two are conflicting writes", 1, 1000},
       {"script", &arguments.script,
@@ -187,7 +187,7 @@ int explore_command(const Arguments& line) {
        "how long a node is cut off, deaf, mute, paused or dead, in ms", 1, 1e6},
       {"schedule", &arguments.schedule,
        "run only this schedule, and show it: 12:lost,31:killed, or regular"},
-      store_option(arguments.store)};
+      store_flag(arguments.store)};
   options.insert(options.end(), own.begin(), own.end());
   const std::set<std::string> given = line.parse(options);
   require(given.contains("workload"), "--workload is missing");

@@ -24,26 +24,25 @@ std::string ranges_text(const OperationNumbers& numbers) {
 }
 
 template <class Number>
-Number parse_number(const Option& option, const std::string& text) {
+Number parse_number(const Flag& flag, const std::string& text) {
   std::istringstream in(text);
   Number number{};
   const bool has_wrong_sign = std::is_unsigned_v<Number> && text.starts_with('-');
   const std::string kind = std::is_integral_v<Number> ? "whole number" : "number";
   require(in >> number && in.eof() && !has_wrong_sign, fmt::format("'{}' is not a {}", text, kind));
-  require(number >= option.min && number <= option.max,
-          fmt::format("must be from {:g} to {:g}", option.min, option.max));
+  require(number >= flag.min && number <= flag.max,
+          fmt::format("must be from {:g} to {:g}", flag.min, flag.max));
   return number;
 }
 
-OperationNumbers parse_ranges(const Option& option, const std::string& text) {
+OperationNumbers parse_ranges(const Flag& flag, const std::string& text) {
   OperationNumbers numbers;
   if (text == "none") return numbers;
   for (const std::string& range : split(text + ',', ',')) {
     const auto dash = range.find('-');
-    const auto first = parse_number<std::size_t>(option, range.substr(0, dash));
-    const auto last = dash == std::string::npos
-                          ? first
-                          : parse_number<std::size_t>(option, range.substr(dash + 1));
+    const auto first = parse_number<std::size_t>(flag, range.substr(0, dash));
+    const auto last =
+        dash == std::string::npos ? first : parse_number<std::size_t>(flag, range.substr(dash + 1));
     require(first <= last && (numbers.empty() || numbers.back() < first),
             fmt::format("the numbers in '{}' must rise", text));
     for (std::size_t number = first; number <= last; ++number) numbers.push_back(number);
@@ -51,51 +50,51 @@ OperationNumbers parse_ranges(const Option& option, const std::string& text) {
   return numbers;
 }
 
-std::string parse_word(const Option& option, const std::string& text) {
-  const std::string word = option.convert ? option.convert(text) : text;
-  const Words& choices = option.choices;
+std::string parse_word(const Flag& flag, const std::string& text) {
+  const std::string word = flag.convert ? flag.convert(text) : text;
+  const Words& choices = flag.choices;
   require(choices.empty() || contains(choices, word),
           fmt::format("'{}' is not one of {}", word, joined(choices, ", ")));
   return word;
 }
 
 template <class T>
-void parse(const Option& option, const std::string& text, T& value) {
+void parse(const Flag& flag, const std::string& text, T& value) {
   if constexpr (std::is_same_v<T, bool>) {
     require(text.empty() || text == "true" || text == "false", "must be true or false");
     value = text != "false";
   } else if constexpr (std::is_same_v<T, std::string>) {
-    value = parse_word(option, text);
+    value = parse_word(flag, text);
   } else if constexpr (std::is_same_v<T, Words>) {
     value.clear();
     for (const std::string& word : split(text, ',')) {
-      value.push_back(parse_word(option, trimmed(word)));
+      value.push_back(parse_word(flag, trimmed(word)));
       require(std::ranges::count(value, value.back()) == 1,
               fmt::format("'{}' is given twice", value.back()));
     }
   } else if constexpr (std::is_same_v<T, std::optional<OperationNumbers>>) {
-    value = parse_ranges(option, text);
+    value = parse_ranges(flag, text);
   } else if constexpr (std::is_same_v<T, std::optional<double>>) {
-    value = text == "total" ? 1 : parse_number<double>(option, text);
+    value = text == "total" ? 1 : parse_number<double>(flag, text);
   } else {
-    value = parse_number<T>(option, text);
+    value = parse_number<T>(flag, text);
   }
 }
 
 /// The option that a word such as --rate or -w names.
-const Option& option_named(const std::string& word, const std::vector<Option>& options) {
+const Flag& flag_named(const std::string& word, const std::vector<Flag>& flags) {
   Words names;
-  for (const Option& option : options) {
-    names.push_back("--" + option.name);
-    if (word == names.back() || (option.letter != 0 && word == std::string{'-', option.letter}))
-      return option;
+  for (const Flag& flag : flags) {
+    names.push_back("--" + flag.name);
+    if (word == names.back() || (flag.letter != 0 && word == std::string{'-', flag.letter}))
+      return flag;
   }
   throw std::invalid_argument("there is no option " + word + suggestion(word, names));
 }
 
 }  // namespace
 
-Json Option::value() const {
+Json Flag::value() const {
   const auto json_of = [](const auto* value) -> Json {
     using T = std::remove_cvref_t<decltype(*value)>;
     if constexpr (std::is_same_v<T, std::optional<OperationNumbers>>)
@@ -108,7 +107,7 @@ Json Option::value() const {
   return std::visit(json_of, variable);
 }
 
-std::string Option::text() const {
+std::string Flag::text() const {
   const Json json = value();
   if (json.is_null() || json == false) return "";
   if (json.is_string()) return json;
@@ -117,7 +116,7 @@ std::string Option::text() const {
   return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
 }
 
-void Option::set(const std::string& text) const {
+void Flag::set(const std::string& text) const {
   try {
     std::visit([&](auto* value) { parse(*this, text, *value); }, variable);
   } catch (const std::invalid_argument& error) {
@@ -125,10 +124,10 @@ void Option::set(const std::string& text) const {
   }
 }
 
-std::set<std::string> parse_options(const Words& words, const std::vector<Option>& options,
-                                    std::string* operand) {
+std::set<std::string> parse_flags(const Words& words, const std::vector<Flag>& flags,
+                                  std::string* operand) {
   std::set<std::string> given;
-  std::set<const Words*> lists;  // that have a value; two options may set the same one
+  std::set<const Words*> lists;  // that have a value; two flags may set the same one
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     if (word.size() < 2 || word[0] != '-') {
@@ -137,33 +136,33 @@ std::set<std::string> parse_options(const Words& words, const std::vector<Option
       continue;
     }
     const auto equals = word.find('=');
-    const Option& option = option_named(word.substr(0, equals), options);
+    const Flag& flag = flag_named(word.substr(0, equals), flags);
     std::string text;
     if (equals != std::string::npos)
       text = word.substr(equals + 1);
-    else if (!option.is_flag() && ++i == words.size())
+    else if (!flag.is_boolean() && ++i == words.size())
       throw std::invalid_argument(word + " needs a value");
-    else if (!option.is_flag())
+    else if (!flag.is_boolean())
       text = words[i];
-    given.insert(option.name);
-    auto* const* const list = std::get_if<Words*>(&option.variable);
+    given.insert(flag.name);
+    auto* const* const list = std::get_if<Words*>(&flag.variable);
     const bool has_begun = list && !lists.insert(*list).second;
-    option.set(has_begun ? option.text() + ',' + text : text);
+    flag.set(has_begun ? flag.text() + ',' + text : text);
   }
   return given;
 }
 
-std::string describe(const std::vector<Option>& options) {
+std::string describe(const std::vector<Flag>& flags) {
   constexpr std::size_t width = 100;
   std::string text;
-  for (const Option& option : options) {
-    if (option.help.empty()) continue;
-    text += option.letter != 0 ? fmt::format("  -{}, --", option.letter) : "  --";
-    text += option.name + (option.is_flag() ? "" : " VALUE");
-    if (const std::string value = option.text(); !value.empty() && value != "0")
+  for (const Flag& flag : flags) {
+    if (flag.help.empty()) continue;
+    text += flag.letter != 0 ? fmt::format("  -{}, --", flag.letter) : "  --";
+    text += flag.name + (flag.is_boolean() ? "" : " VALUE");
+    if (const std::string value = flag.text(); !value.empty() && value != "0")
       text += fmt::format(" (default: {})", value);
-    const std::string choices = option.choices.empty() ? "" : ": " + joined(option.choices, ", ");
-    std::istringstream words(option.help + choices);
+    const std::string choices = flag.choices.empty() ? "" : ": " + joined(flag.choices, ", ");
+    std::istringstream words(flag.help + choices);
     std::size_t column = width;
     for (std::string word; words >> word; column += 1 + word.size()) {
       const bool fits = column + 1 + word.size() <= width;

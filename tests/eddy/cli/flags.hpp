@@ -14,7 +14,7 @@ namespace eddy {
 
 /// A command-line option, and the variable that it sets. Parsing, --help, results.json and the
 /// command that repeats a test all use tables of these.
-struct Option {
+struct Flag {
   using Variable = std::variant<bool*, int*, std::uint64_t*, double*, std::string*, Words*,
                                 std::optional<double>*, std::optional<OperationNumbers>*>;
 
@@ -28,7 +28,7 @@ struct Option {
   /// Converts each word of the value first, and may throw std::invalid_argument.
   std::string (*convert)(const std::string& word) = nullptr;
 
-  bool is_flag() const { return std::holds_alternative<bool*>(variable); }
+  bool is_boolean() const { return std::holds_alternative<bool*>(variable); }
   /// The variable's value; null if it is not set.
   Json value() const;
   /// The same as on a command line: "0.5", "kill,pause". Empty if it is not set.
@@ -40,10 +40,10 @@ struct Option {
 /// Sets the variables of the options that a command line has, and returns the names of these. Of
 /// several values the last one counts, but lists are joined. The word that is no option sets
 /// `operand`, if there may be one. Throws std::invalid_argument with a message for the user.
-std::set<std::string> parse_options(const Words& words, const std::vector<Option>& options,
-                                    std::string* operand = nullptr);
+std::set<std::string> parse_flags(const Words& words, const std::vector<Flag>& flags,
+                                  std::string* operand = nullptr);
 
 /// The options with their defaults, for --help. Those without a help text are left out.
-std::string describe(const std::vector<Option>& options);
+std::string describe(const std::vector<Flag>& flags);
 
 }  // namespace eddy

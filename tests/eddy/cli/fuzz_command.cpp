@@ -47,15 +47,15 @@ FuzzArguments parse_fuzz_arguments(const Arguments& line) {
   int node_count = 0, seeds = 0, jobs = 0;
   Words faults = fault_names();
   faults.insert(faults.begin(), "default");
-  std::vector<Option> options =
-      test_options(test, {"workload", "bin", "crash-tolerance", "consistency-models"});
+  std::vector<Flag> options =
+      test_flags(test, {"workload", "bin", "crash-tolerance", "consistency-models"});
   options[1].help =
       "the node's program; it gets the arguments after -- (default: this project's solution)";
   options[3].help =
       "what transactions must satisfy, comma-separated (default: what the node declares, or else "
       "read-committed for txn-rw-register and strict-serializable for txn-list-append)";
   test.consistency_models.clear();
-  const std::vector<Option> own = {
+  const std::vector<Flag> own = {
       {.name = "nemesis",
        .variable = &test.faults,
        .help = "the faults that the node survives, comma-separated; `default` stands for " +
@@ -65,9 +65,9 @@ FuzzArguments parse_fuzz_arguments(const Arguments& line) {
       {"seeds", &seeds, "stop after this many tests", 1},
       {"seed", &test.seed, "seed of the first test (default: a new one)", 0, 0x1p63},
       {"node-count", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000},
-      jobs_option(jobs),
+      jobs_flag(jobs),
       {"no-shrink", &arguments.no_shrink, "do not look for a smaller test if one fails"},
-      store_option(arguments.store)};
+      store_flag(arguments.store)};
   options.insert(options.end(), own.begin(), own.end());
 
   const std::set<std::string> given = line.parse(options);

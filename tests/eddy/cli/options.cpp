@@ -20,7 +20,7 @@ std::string own_model_name(const std::string& name) {
 
 }  // namespace
 
-std::vector<Option> test_options(TestOptions& test) {
+std::vector<Flag> test_flags(TestOptions& test) {
   return {
       {.name = "workload",
        .variable = &test.workload,
@@ -95,9 +95,9 @@ std::vector<Option> test_options(TestOptions& test) {
   };
 }
 
-std::vector<Option> test_options(TestOptions& test, const Words& names) {
-  std::vector<Option> options = test_options(test);
-  std::erase_if(options, [&](const Option& option) { return !contains(names, option.name); });
+std::vector<Flag> test_flags(TestOptions& test, const Words& names) {
+  std::vector<Flag> options = test_flags(test);
+  std::erase_if(options, [&](const Flag& flag) { return !contains(names, flag.name); });
   return options;
 }
 
@@ -127,8 +127,8 @@ void check_given(TestOptions& options, const std::set<std::string>& given) {
 
 Json to_json(TestOptions options) {
   Json json = {{"node-arguments", options.node_arguments}};
-  for (const Option& option : test_options(options))
-    if (Json value = option.value(); !value.is_null()) json[option.name] = std::move(value);
+  for (const Flag& flag : test_flags(options))
+    if (Json value = flag.value(); !value.is_null()) json[flag.name] = std::move(value);
   json["workload"] = workload_name(options);
   json["bin"] = program_path(options);
   json["concurrency"] = worker_count(options);
@@ -151,15 +151,14 @@ std::string changed_options(TestOptions options, TestOptions defaults) {
     options.node_names = node_ids(options);
     options.node_count = defaults.node_count;  // --node-count would override the names
   }
-  const std::vector<Option> usual = test_options(defaults);
-  for (const Option& option : test_options(options)) {
-    const std::string value = option.text();
-    const auto same = std::ranges::find_if(usual, [&](const Option& each) {
-      return each.name == option.name && each.text() == value;
-    });
+  const std::vector<Flag> usual = test_flags(defaults);
+  for (const Flag& flag : test_flags(options)) {
+    const std::string value = flag.text();
+    const auto same = std::ranges::find_if(
+        usual, [&](const Flag& each) { return each.name == flag.name && each.text() == value; });
     if (same != usual.end()) continue;
-    text += " --" + option.name;
-    if (!option.is_flag()) text += ' ' + shell_word(value);
+    text += " --" + flag.name;
+    if (!flag.is_boolean()) text += ' ' + shell_word(value);
   }
   return text;
 }

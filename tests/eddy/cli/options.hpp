@@ -12,10 +12,10 @@
 namespace eddy {
 
 /// The options of a test. They set the fields of this object.
-std::vector<Option> test_options(TestOptions& test);
+std::vector<Flag> test_flags(TestOptions& test);
 
 /// Returns only the named options.
-std::vector<Option> test_options(TestOptions& test, const Words& names);
+std::vector<Flag> test_flags(TestOptions& test, const Words& names);
 
 /// Handles the options that were `given` but have no effect in this test: throws
 /// std::invalid_argument for eddy's own, and adds a remark for Maelstrom's, whose command lines

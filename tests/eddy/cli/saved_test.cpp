@@ -16,7 +16,7 @@ namespace eddy {
 namespace {
 
 /// The command that gives the node's program only the first message, and shows its reply. It fails
-/// as the test did: it runs in an empty folder, its input stays open, and its output is a pipe.
+/// as the test did: it runs in an empty directory, its input stays open, and its output is a pipe.
 std::string command_by_hand(const TestOptions& options) {
   const std::string node = node_ids(options).front();
   const Json init = {{"type", "init"}, {"msg_id", 1}, {"node_id", node}, {"node_ids", {node}}};
@@ -178,11 +178,11 @@ bool SavedTest::show_smallest() {
   if (is_long && !was_interrupted)
     check_repeats(run_trial(test, {.on_progress = show_progress}).history);
   progress.clear();
-  const std::filesystem::path folder = directory_ / "smallest";
-  SavedTest smallest(store_, folder, command_line(test));
+  const std::filesystem::path directory = directory_ / "smallest";
+  SavedTest smallest(store_, directory, command_line(test));
   smallest.run(test);
   if (!smallest.trial().results.fails_like(failed.results)) {
-    std::filesystem::remove_all(folder);
+    std::filesystem::remove_all(directory);
     return false;
   }
   std::cout << (was_interrupted ? "smallest    (until the interrupt) " : "smallest    ")

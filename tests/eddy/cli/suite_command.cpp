@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 
 struct SuiteOptions {
   std::string table;
-  std::string bin_dir = solutions_folder();
+  std::string bin_dir = solutions_directory();
   Words programs;  ///< "3c=./broadcast"
   std::string only;
   std::string maelstrom;
@@ -77,10 +77,11 @@ Part read_part(const std::string& line) {
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) || c == '_' || c == '-' || c == '.';
   };
-  require(!part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
-          "a part's name is also that of its folder, so it has only letters, digits, '_', '-' and "
-          "'.': " +
-              line);
+  require(
+      !part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
+      "a part's name is also that of its directory, so it has only letters, digits, '_', '-' and "
+      "'.': " +
+          line);
   require(is_well_formed, "not 'name | -w workload ... | figure<limit': " + line);
   row_of(Json::object(), part.limits);  // throws for a figure that does not exist
   return part;
@@ -108,7 +109,7 @@ fs::path program_of(const Part& part, const std::map<std::string, fs::path>& map
   for (const std::string& name : part.names())
     if (mapped.contains(name)) return mapped.at(name);
   if (bin_dir.empty()) return {};
-  require(fs::is_directory(bin_dir), "--bin-dir is missing: the folder with your programs");
+  require(fs::is_directory(bin_dir), "--bin-dir is missing: the directory with your programs");
   return find_program(bin_dir, part.name, part.workload);
 }
 
@@ -134,7 +135,7 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
     std::string node_arguments = part.options.substr(end);
     part.program = program_of(part, mapped, options.bin_dir);
     // The built-in table's arguments are for this project's nodes.
-    if (is_built_in && part.program.parent_path() != solutions_folder()) node_arguments.clear();
+    if (is_built_in && part.program.parent_path() != solutions_directory()) node_arguments.clear();
     part.options.resize(end);
     if (options.quick) part.options += " --time-limit 5";  // the last one counts
     if (options.quick && contains(part.options, "--nemesis"))
@@ -160,14 +161,14 @@ void run_command(const std::string& command) {
 }
 
 /// Runs a part and returns its row of the table.
-Json run_part(const Part& part, const SuiteOptions& options, const fs::path& folder) {
-  const fs::path store = folder / part.name, output = store / "output.txt";
+Json run_part(const Part& part, const SuiteOptions& options, const fs::path& directory) {
+  const fs::path store = directory / part.name, output = store / "output.txt";
   fs::create_directories(store);
   const bool is_maelstrom = !options.maelstrom.empty();
   std::string command =
       fmt::format("exec {} test --seed 1 --store {}", shell_word(executable_path().string()),
                   shell_word(store.string()));
-  if (is_maelstrom)  // it writes store/ in the folder where it runs
+  if (is_maelstrom)  // it writes store/ in the directory where it runs
     command = fmt::format("cd {} && exec {} test", shell_word(store.string()),
                           shell_word(options.maelstrom));
   if (options.simulate) command += " --simulate";
@@ -187,7 +188,7 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& fol
   }
   Json row = row_of(results, part.limits);
   row["notes"] = results.value("notes", Json::array());
-  row["report"] = (fs::relative(test, folder) / "report.html").generic_string();
+  row["report"] = (fs::relative(test, directory) / "report.html").generic_string();
   return row;
 }
 
@@ -216,8 +217,8 @@ void print(const Json& row) {
 /// Runs parts, prints a line for each, and fills the rows of the table. Parts without a time
 /// limit run in parallel, the others alone. A part that missed only a time limit or its
 /// availability while the machine was busy runs again, alone.
-void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, const fs::path& folder,
-               std::vector<Json>& rows) {
+void run_parts(const std::vector<Part>& parts, const SuiteOptions& options,
+               const fs::path& directory, std::vector<Json>& rows) {
   std::vector<std::vector<std::size_t>> rounds(1);
   for (std::size_t i = 0; i < parts.size(); ++i) {
     if (!parts[i].can_run()) {
@@ -238,7 +239,7 @@ void run_parts(const std::vector<Part>& parts, const SuiteOptions& options, cons
     const auto run = [&](std::uint64_t job) {
       // Programs take most of their CPU time when they start.
       if (!options.simulate) std::this_thread::sleep_for(job * 500ms);
-      return run_part(parts[indices[job]], options, folder);
+      return run_part(parts[indices[job]], options, directory);
     };
     const auto keep = [&](std::uint64_t job, const JobResult& result) {
       const std::size_t i = indices[job];
@@ -277,7 +278,7 @@ int run(const SuiteOptions& options) {
   for (const Part& part : parts) rows.push_back(empty_row(part));
   catch_interrupts();
   try {
-    run_parts(parts, options, fs::canonical(store.folder()), rows);
+    run_parts(parts, options, fs::canonical(store.directory()), rows);
   } catch (const Interrupted&) {  // the page has what is there
   }
   std::map<std::string, int> count;
@@ -290,8 +291,8 @@ int run(const SuiteOptions& options) {
                           : options.maelstrom.empty() ? ""
                                                       : "the real Maelstrom, ";
   const Json table = {{"title", title}, {"subtitle", how + build_text()}, {"rows", rows}};
-  write_table(store.folder(), table);
-  const std::string page = (store.folder() / "index.html").string();
+  write_table(store.directory(), table);
+  const std::string page = (store.directory() / "index.html").string();
   std::cout << (options.json ? json_text(table, 2) : title + "\npage  " + page) << '\n';
   if (is_interrupted()) return exit_interrupted;
   if (count["failed"] > 0) return exit_failure;
@@ -305,20 +306,21 @@ int suite_command(const Arguments& line) {
   SuiteOptions options;
   const auto given = line.parse(
       {{"bin-dir", &options.bin_dir,
-        "folder with your programs: broadcast, unique_ids.py, maelstrom-kafka, ..."},
+        "directory with your programs: broadcast, unique_ids.py, maelstrom-kafka, ..."},
        {"program", &options.programs,
         "the program of a part or a challenge, if its name does not say: 3c=./gossip,5=./log"},
        {"only", &options.only, "run only these parts, comma-separated: 3d,5c"},
        {"quick", &options.quick, "send requests for only 5 s in each part"},
        {"simulate", &options.simulate, "run the nodes in virtual time"},
        {"maelstrom", &options.maelstrom,
-        "run the tests with the real Maelstrom: its folder, or its script"},
+        "run the tests with the real Maelstrom: its directory, or its script"},
        {"json", &options.json, "print the table as JSON"},
-       store_option(options.store)},
+       store_flag(options.store)},
       &options.table);
   if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();
   for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
-    require(path.empty() || path == solutions_folder() || fs::exists(path), "there is no " + path);
+    require(path.empty() || path == solutions_directory() || fs::exists(path),
+            "there is no " + path);
   require(!options.simulate || options.maelstrom.empty(),
           "--simulate and --maelstrom exclude each other");
   if (!options.maelstrom.empty()) {  // its script looks for files beside itself

@@ -36,26 +36,26 @@ constexpr std::pair<const char*, bool> jepsen_options[] = {
     {"no-ssh", false},         {"leave-db-running", false},
     {"logging-json", false}};
 
-std::vector<Option> options_of(TestArguments& arguments) {
-  std::vector<Option> options = test_options(arguments.test);
-  const std::vector<Option> own = {
+std::vector<Flag> options_of(TestArguments& arguments) {
+  std::vector<Flag> options = test_flags(arguments.test);
+  const std::vector<Flag> own = {
       {.name = "node",
        .variable = &arguments.test.node_names,
        .help = "name of a node; repeat it for each",
        .letter = 'n'},
       {"nodes-file", &arguments.nodes_file, "file with the nodes' names, one per line"},
-      store_option(arguments.store),
+      store_flag(arguments.store),
       {"test-count", &arguments.test_count,
        "run the test this many times, or until one is not valid", 1},
       {"seeds", &arguments.sweep.seeds, "simulate this many seeds on all cores, or until one fails",
        1},
-      jobs_option(arguments.jobs),
+      jobs_flag(arguments.jobs),
       {"keep-going", &arguments.sweep.keep_going, "run all --seeds, even if one fails"},
       {"no-shrink", &arguments.no_shrink, "do not look for a smaller test if this one fails"}};
   options.insert(options.end(), own.begin(), own.end());
   for (const auto& [name, has_value] : jepsen_options)
-    options.push_back(has_value ? Option{name, &arguments.ignored_value, ""}
-                                : Option{name, &arguments.ignored_flag, ""});
+    options.push_back(has_value ? Flag{name, &arguments.ignored_value, ""}
+                                : Flag{name, &arguments.ignored_flag, ""});
   return options;
 }
 
@@ -107,7 +107,7 @@ void run_in_store(const TestOptions& options, SavedTest& saved, Store& store) {
   } catch (const Interrupted&) {
     progress.clear();
     if (!print_failures(store))
-      std::cout << "what happened until now is in " << store.folder().string() << std::endl;
+      std::cout << "what happened until now is in " << store.directory().string() << std::endl;
     throw;
   }
 }
@@ -129,7 +129,7 @@ int report(SavedTest& saved, Store& store, bool shrinks) {
 int run_once(const TestArguments& arguments) {
   const TestOptions& test = arguments.test;
   Store store(arguments.store, workload_name(test));
-  SavedTest saved(store, store.folder(), command_line(test));
+  SavedTest saved(store, store.directory(), command_line(test));
   const auto run = [&] {
     run_in_store(test, saved, store);
     return report(saved, store, !arguments.no_shrink);

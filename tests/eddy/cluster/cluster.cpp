@@ -27,9 +27,9 @@ constexpr std::size_t max_flood_sample = 5000;
 
 }  // namespace
 
-Cluster::Cluster(Scheduler& scheduler, Network& network, std::vector<std::string> ids,
+Cluster::Cluster(EventLoop& loop, Network& network, std::vector<std::string> ids,
                  const MakeHost& make_host)
-    : scheduler_(scheduler), network_(network), ids_(std::move(ids)) {
+    : loop_(loop), network_(network), ids_(std::move(ids)) {
   network_.add(bench_client, Network::Role::client,
                [this](const Message& reply) { handle_init_reply(reply); });
   for (const std::string& id : ids_) {
@@ -49,12 +49,12 @@ void Cluster::start(std::function<void()> on_ready) {
 
 void Cluster::kill(const std::string& id) {
   Member& member = members_.at(id);
-  if (member.state == State::dead) return;
+  if (member.state == NodeState::dead) return;
   member.host->kill();
-  member.state = State::dead;
+  member.state = NodeState::dead;
   network_.set_status(id, Network::Status::dead);
   member.waiting.clear();
-  scheduler_.cancel(member.init_timeout);
+  loop_.cancel(member.init_timeout);
 }
 
 void Cluster::crash(const std::string& id) {
@@ -64,13 +64,13 @@ void Cluster::crash(const std::string& id) {
 }
 
 void Cluster::restart(const std::string& id) {
-  if (members_.at(id).state == State::dead && !has_crashed(id)) start_node(id);
+  if (members_.at(id).state == NodeState::dead && !has_crashed(id)) start_node(id);
 }
 
 void Cluster::start_node(const std::string& id) {
   Member& member = members_.at(id);
   member.host->start();
-  member.state = State::starting;
+  member.state = NodeState::starting;
   member.silenced = false;
   member.wrong_reply.clear();
   network_.set_status(id, Network::Status::up);
@@ -80,20 +80,21 @@ void Cluster::start_node(const std::string& id) {
 }
 
 void Cluster::set_init_timeout(const std::string& id) {
-  scheduler_.cancel(members_.at(id).init_timeout);
-  members_.at(id).init_timeout = scheduler_.after(10s, [this, id] { fail_init(id); });
+  loop_.cancel(members_.at(id).init_timeout);
+  members_.at(id).init_timeout = loop_.after(10s, [this, id] { fail_init(id); });
 }
 
 void Cluster::pause(const std::string& id) {
-  if (members_.at(id).state == State::dead) return;
+  if (members_.at(id).state == NodeState::dead) return;
   members_.at(id).host->pause();
   // `init` must not be lost.
-  if (members_.at(id).state != State::starting) network_.set_status(id, Network::Status::paused);
-  scheduler_.cancel(members_.at(id).init_timeout);
+  if (members_.at(id).state != NodeState::starting)
+    network_.set_status(id, Network::Status::paused);
+  loop_.cancel(members_.at(id).init_timeout);
 }
 
 void Cluster::resume(const std::string& id) {
-  if (members_.at(id).state == State::dead) return;
+  if (members_.at(id).state == NodeState::dead) return;
   network_.set_status(id, Network::Status::up);
   members_.at(id).host->resume();
   if (members_.at(id).awaits_init_ok()) set_init_timeout(id);
@@ -107,7 +108,7 @@ std::vector<std::string> Cluster::survivors() const {
 
 bool Cluster::all_are_up() const {
   return std::ranges::all_of(members_, [](const auto& member) {
-    return member.second.state == State::replied || member.second.state == State::up ||
+    return member.second.state == NodeState::replied || member.second.state == NodeState::up ||
            member.second.has_crashed;
   });
 }
@@ -129,12 +130,13 @@ std::vector<std::string> Cluster::notes() const {
 void Cluster::handle_input(Member& member, const Message& message) {
   const bool is_init = message.src == bench_client;
   // After two quick restarts, the `init` of the process that was killed may arrive as well.
-  if (is_init && member.state != State::starting) return;
-  if (!is_init && (member.state == State::starting || member.state == State::replied))
+  if (is_init && member.state != NodeState::starting) return;
+  if (!is_init && (member.state == NodeState::starting || member.state == NodeState::replied))
     return member.waiting.push_back(message);
   member.host->deliver(message);
-  if (!is_init || member.state != State::starting) return;  // a simulated node has replied already
-  member.state = State::initializing;
+  if (!is_init || member.state != NodeState::starting)
+    return;  // a simulated node has replied already
+  member.state = NodeState::initializing;
   deliver_waiting(member);  // the node may need replies from others before it can reply
 }
 
@@ -148,9 +150,9 @@ void Cluster::handle_output(const std::string& id, Message message) {
   if (message.dest == bench_client) {
     const Json* const in_reply_to = find_ptr(message.body, "in_reply_to");
     if (in_reply_to && is_integer(*in_reply_to) && *in_reply_to == 1) {
-      member.state = State::replied;
-      member.initialized = scheduler_.now();
-      scheduler_.cancel(member.init_timeout);
+      member.state = NodeState::replied;
+      member.initialized = loop_.now();
+      loop_.cancel(member.init_timeout);
     } else {
       member.wrong_reply = json_text(message);
     }
@@ -165,7 +167,7 @@ void Cluster::handle_output(const std::string& id, Message message) {
     SpoofedSenders& spoofed = violations_.spoofed_senders[id];
     if (spoofed.count++ == 0) {
       spoofed.first = message;
-      spoofed.time = scheduler_.now();
+      spoofed.time = loop_.now();
     }
   }
   check_for_flood(id, message);
@@ -201,7 +203,7 @@ void Cluster::check_for_flood(const std::string& id, const Message& message) {
 /// Returns whether the node's output is ignored from now on.
 bool Cluster::silences(const std::string& id, const Message& message) {
   Member& member = members_.at(id);
-  const Time now = scheduler_.now();
+  const Time now = loop_.now();
   const auto silence = [&](const std::string& mistake, const std::string& advice) {
     violations_.silenced.push_back(
         {id, now,
@@ -240,13 +242,13 @@ bool Cluster::silences(const std::string& id, const Message& message) {
 
 void Cluster::handle_init_reply(const Message& reply) {
   const auto entry = members_.find(reply.src);
-  if (entry == members_.end() || entry->second.state != State::replied) return;
+  if (entry == members_.end() || entry->second.state != NodeState::replied) return;
   if (type_of(reply.body) != "init_ok")
     fail("no-init-ok", reply.src, "did not reply to init with init_ok", json_text(reply));
-  entry->second.state = State::up;
+  entry->second.state = NodeState::up;
   deliver_waiting(entry->second);
   network_.deliver_backlog(entry->first);
-  const auto is_up = [](const auto& member) { return member.second.state == State::up; };
+  const auto is_up = [](const auto& member) { return member.second.state == NodeState::up; };
   if (on_ready_ && std::ranges::all_of(members_, is_up)) std::exchange(on_ready_, nullptr)();
 }
 

@@ -16,7 +16,7 @@ namespace eddy {
 /// that had left.
 struct Silenced {
   std::string node;
-  Time time;           ///< by the scheduler's clock
+  Time time;           ///< by the event loop's clock
   std::string reason;  ///< sentences, to follow the node's name
 };
 
@@ -38,7 +38,7 @@ struct Violations {
 /// NodeFailure from callbacks if one breaks the rules.
 class Cluster {
  public:
-  Cluster(Scheduler& scheduler, Network& network, std::vector<std::string> ids,
+  Cluster(EventLoop& loop, Network& network, std::vector<std::string> ids,
           const MakeHost& make_host);
 
   /// Starts all nodes, and calls back when all have replied to `init`.
@@ -64,7 +64,7 @@ class Cluster {
   std::vector<std::string> notes() const;
 
  private:
-  enum class State {
+  enum class NodeState {
     dead,
     starting,      ///< has not received `init`
     initializing,  ///< has received it
@@ -74,7 +74,7 @@ class Cluster {
 
   struct Member {
     std::unique_ptr<NodeHost> host;
-    State state = State::dead;
+    NodeState state = NodeState::dead;
     bool has_crashed = false;      ///< it stays dead
     bool silenced = false;         ///< its output is ignored
     std::vector<Message> waiting;  ///< for the node, until it can handle them
@@ -83,7 +83,9 @@ class Cluster {
     bool sent_init_ok_twice = false;
     TimerId init_timeout = {};
 
-    bool awaits_init_ok() const { return state == State::starting || state == State::initializing; }
+    bool awaits_init_ok() const {
+      return state == NodeState::starting || state == NodeState::initializing;
+    }
   };
 
   void start_node(const std::string& id);
@@ -98,7 +100,7 @@ class Cluster {
   [[noreturn]] void fail(const char* kind, const std::string& id, const std::string& cause,
                          const std::string& line);
 
-  Scheduler& scheduler_;
+  EventLoop& loop_;
   Network& network_;
   std::vector<std::string> ids_;
   std::map<std::string, Member> members_;

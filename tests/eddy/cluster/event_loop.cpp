@@ -42,7 +42,7 @@ bool clear_interrupt() {
   return std::exchange(was_interrupted, 0) != 0;
 }
 
-void Scheduler::run() {
+void EventLoop::run() {
   stopped_ = false;
   while (!stopped_) {
     if (was_interrupted) throw Interrupted();
@@ -50,7 +50,7 @@ void Scheduler::run() {
   }
 }
 
-Time Scheduler::next_timer() const {
+Time EventLoop::next_timer() const {
   const auto due = timers_.next_due();
   if (!due) throw std::logic_error("deadlock: no timer is pending, and the test has not ended");
   return *due;

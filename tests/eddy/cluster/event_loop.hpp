@@ -17,27 +17,27 @@ using std::chrono_literals::operator""s;
 using std::chrono_literals::operator""ms;
 using std::chrono_literals::operator""us;
 
-/// Thrown by Scheduler::run() after a signal (catch_interrupts()).
+/// Thrown by EventLoop::run() after a signal (catch_interrupts()).
 struct Interrupted : std::runtime_error {
   Interrupted() : std::runtime_error("interrupted") {}
 };
 
-/// From now on the first SIGINT, SIGTERM or SIGHUP makes Scheduler::run() throw Interrupted, so
+/// From now on the first SIGINT, SIGTERM or SIGHUP makes EventLoop::run() throw Interrupted, so
 /// that nodes are ended and results written. A later one ends the process.
 void catch_interrupts();
 /// Whether there was such a signal.
 bool is_interrupted();
-/// Returns and clears the interrupt flag, so that Scheduler::run() can continue.
+/// Returns and clears the interrupt flag, so that EventLoop::run() can continue.
 bool clear_interrupt();
 
 /// The event loop of eddy. Everything happens in its callbacks, one at a time, so the same code
 /// runs in real and in virtual time.
-class Scheduler {
+class EventLoop {
  public:
-  Scheduler() = default;
-  virtual ~Scheduler() = default;
-  Scheduler(const Scheduler&) = delete;
-  Scheduler& operator=(const Scheduler&) = delete;
+  EventLoop() = default;
+  virtual ~EventLoop() = default;
+  EventLoop(const EventLoop&) = delete;
+  EventLoop& operator=(const EventLoop&) = delete;
 
   virtual Time now() const = 0;
 
@@ -75,7 +75,7 @@ class Scheduler {
 
 /// Virtual time: the clock jumps to the time of the next callback. run() throws std::logic_error if
 /// there is none, or if callbacks without delay follow each other endlessly.
-class VirtualLoop : public Scheduler {
+class VirtualLoop : public EventLoop {
  public:
   Time now() const override { return now_; }
 
@@ -88,7 +88,7 @@ class VirtualLoop : public Scheduler {
 };
 
 /// A loop with file descriptors besides timers.
-class PollLoop : public Scheduler {
+class PollLoop : public EventLoop {
  public:
   /// Calls back whenever poll(2) reports one of `events`, an error or a hang-up for the descriptor.
   /// unwatch() must be called before it is closed.

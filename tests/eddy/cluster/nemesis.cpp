@@ -249,14 +249,14 @@ void Nemesis::start(const std::vector<std::string>& faults) {
     if (!scheduled.kind.has(FaultKind::permanent))
       schedule(scheduled, Time(0));
     else if (random_.chance(2.0 / 3))
-      scheduled.timer = scheduler_.after(random_.between(Time(0), 4 * interval_),
-                                         [this, &scheduled] { strike(scheduled); });
+      scheduled.timer = loop_.after(random_.between(Time(0), 4 * interval_),
+                                    [this, &scheduled] { strike(scheduled); });
   }
 }
 
 void Nemesis::suspend() {
   for (ScheduledFault& scheduled : faults_) {
-    scheduler_.cancel(scheduled.timer);
+    loop_.cancel(scheduled.timer);
     if (scheduled.kind.has(FaultKind::permanent)) strike(scheduled);
   }
 }
@@ -268,7 +268,7 @@ void Nemesis::stop() {
 }
 
 void Nemesis::schedule(ScheduledFault& scheduled, Time delay) {
-  scheduled.timer = scheduler_.after(delay, [this, &scheduled] {
+  scheduled.timer = loop_.after(delay, [this, &scheduled] {
     toggle(scheduled);
     schedule(scheduled, random_.between(Time(0), 2 * interval_));
   });

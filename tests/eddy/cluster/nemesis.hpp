@@ -59,9 +59,8 @@ class Nemesis {
   using Record = std::function<void(const std::string& f, const Json& value)>;
 
   /// The pauses are random, between 0 and twice the interval.
-  Nemesis(Scheduler& scheduler, Random random, Time interval, const FaultTarget& target,
-          Record record)
-      : scheduler_(scheduler),
+  Nemesis(EventLoop& loop, Random random, Time interval, const FaultTarget& target, Record record)
+      : loop_(loop),
         random_(random),
         interval_(interval),
         target_(target),
@@ -85,7 +84,7 @@ class Nemesis {
   void strike(ScheduledFault& scheduled);
   void toggle(ScheduledFault& scheduled);
 
-  Scheduler& scheduler_;
+  EventLoop& loop_;
   Random random_;
   Time interval_;
   FaultTarget target_;

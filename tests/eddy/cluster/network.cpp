@@ -71,7 +71,7 @@ void Network::add(const std::string& id, Role role, OnReceive on_receive) {
 void Network::remove(const std::string& id) {
   Receiver& receiver = receivers_.at(id);
   receiver.on_receive = nullptr;
-  receiver.removed_at = scheduler_.now();
+  receiver.removed_at = loop_.now();
 }
 
 void Network::set_status(const std::string& id, Status status) {
@@ -86,7 +86,7 @@ void Network::set_status(const std::string& id, Status status) {
 void Network::deliver_backlog(const std::string& id) {
   Receiver& receiver = receivers_.at(id);
   // The wait is not latency: it does not excuse a reply to a client that has left.
-  for (Envelope& envelope : receiver.backlog) envelope.sent_at = scheduler_.now();
+  for (Envelope& envelope : receiver.backlog) envelope.sent_at = loop_.now();
   requeue(receiver, std::exchange(receiver.backlog, {}));
 }
 
@@ -102,7 +102,7 @@ void Network::send(Message sent) {
   sent.id = static_cast<std::int64_t>(next_message_id_);
   const Envelope envelope = {
       .id = next_message_id_++,
-      .sent_at = scheduler_.now(),
+      .sent_at = loop_.now(),
       .kind = involves_client ? Traffic::Kind::client : Traffic::Kind::server,
       .between_nodes = from == Role::node && to == Role::node,
       .message = std::make_shared<const Message>(std::move(sent))};
@@ -128,11 +128,11 @@ void Network::transmit(const Envelope& envelope) {
   const Hold hold = envelope.between_nodes ? choices_->hold(faults_) : Hold();
   if (hold.duration == Time(0))
     return enqueue(envelope, choices_->latency(faults_, message, envelope.between_nodes));
-  scheduler_.after(hold.duration, [=, this] {
+  loop_.after(hold.duration, [=, this] {
     if (!hold.awaits_request) return enqueue(envelope, Time(0));
     const LinkFaults::Link link = {envelope.message->src, envelope.message->dest};
     late_[link].push_back(envelope);
-    scheduler_.after(max_wait_for_request, [this, link] { release_late(link); });
+    loop_.after(max_wait_for_request, [this, link] { release_late(link); });
   });
 }
 
@@ -148,7 +148,7 @@ void Network::end_stall() {
 
 void Network::enqueue(const Envelope& envelope, Time latency) {
   Receiver& receiver = receivers_.at(envelope.message->dest);
-  receiver.queue.emplace(std::pair(scheduler_.now() + latency, next_arrival_++), envelope);
+  receiver.queue.emplace(std::pair(loop_.now() + latency, next_arrival_++), envelope);
   take_next(receiver, false);
 }
 
@@ -156,11 +156,11 @@ void Network::enqueue(const Envelope& envelope, Time latency) {
 /// another one: then it is not late for a message that is due already.
 void Network::take_next(Receiver& receiver, bool is_awake) {
   while (!receiver.busy && !receiver.queue.empty()) {
-    const Time now = scheduler_.now();
+    const Time now = loop_.now();
     const Time due = receiver.queue.begin()->first.first;
     if (delivery_ == Delivery::ideal && due > now) {
-      scheduler_.cancel(receiver.wake_up);
-      receiver.wake_up = scheduler_.at(due, [this, &receiver] { take_next(receiver, false); });
+      loop_.cancel(receiver.wake_up);
+      receiver.wake_up = loop_.at(due, [this, &receiver] { take_next(receiver, false); });
       return;
     }
     Envelope envelope = receiver.queue.extract(receiver.queue.begin()).mapped();
@@ -172,9 +172,8 @@ void Network::take_next(Receiver& receiver, bool is_awake) {
     }
     receiver.busy = true;
     const Time handover = choices_->handover(message, !is_awake || due > now);
-    scheduler_.at(std::max(due, now) + handover, [this, &receiver, envelope = std::move(envelope)] {
-      hand_over(receiver, envelope);
-    });
+    loop_.at(std::max(due, now) + handover,
+             [this, &receiver, envelope = std::move(envelope)] { hand_over(receiver, envelope); });
   }
 }
 
@@ -206,7 +205,7 @@ void Network::deliver(Receiver& receiver, const Envelope& envelope) {
   if (!receiver.on_receive || !accepts) return report(NetworkEvent::Kind::lost, envelope);
   ++traffic_.of(envelope.kind).received;
   if (envelope.kind == Traffic::Kind::client)
-    receivers_.at(envelope.message->src).last_latency = scheduler_.now() - envelope.sent_at;
+    receivers_.at(envelope.message->src).last_latency = loop_.now() - envelope.sent_at;
   report(NetworkEvent::Kind::received, envelope);
   const OnReceive on_receive = receiver.on_receive;  // a copy, as a client may remove itself
   on_receive(*envelope.message);
@@ -226,7 +225,7 @@ void Network::requeue(Receiver& receiver, const std::vector<Envelope>& envelopes
 }
 
 void Network::report(NetworkEvent::Kind kind, const Envelope& envelope) const {
-  if (observer_) observer_({kind, envelope.kind, scheduler_.now(), envelope.id, *envelope.message});
+  if (observer_) observer_({kind, envelope.kind, loop_.now(), envelope.id, *envelope.message});
 }
 
 }  // namespace eddy

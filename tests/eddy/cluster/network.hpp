@@ -82,13 +82,13 @@ class Network {
   using OnReceive = std::function<void(const Message&)>;
   using Observer = std::function<void(const NetworkEvent&)>;
 
-  Network(Scheduler& scheduler, Random random, Options options)
-      : Network(scheduler,
+  Network(EventLoop& loop, Random random, Options options)
+      : Network(loop,
                 std::make_shared<RandomChoices>(random, options.latency, options.max_handover,
                                                 options.lateness),
                 options.delivery) {}
-  Network(Scheduler& scheduler, std::shared_ptr<Choices> choices, Delivery delivery)
-      : scheduler_(scheduler), choices_(std::move(choices)), delivery_(delivery) {}
+  Network(EventLoop& loop, std::shared_ptr<Choices> choices, Delivery delivery)
+      : loop_(loop), choices_(std::move(choices)), delivery_(delivery) {}
 
   void add(const std::string& id, Role role, OnReceive on_receive);
   /// Removes a client that leaves. Messages to it are lost from now on, but not an error.
@@ -154,7 +154,7 @@ class Network {
   void deliver(Receiver& receiver, const Envelope& envelope);
   void report(NetworkEvent::Kind kind, const Envelope& envelope) const;
 
-  Scheduler& scheduler_;
+  EventLoop& loop_;
   std::shared_ptr<Choices> choices_;
   Delivery delivery_;
   LinkFaults faults_;

@@ -59,14 +59,14 @@ ProcessHost::ProcessHost(PollLoop& loop, std::vector<std::string> command, const
       command_(with_shell_if_needed(std::move(command))),
       id_(id),
       log_(id, log),
-      archive_folder_(log.directory.empty() ? "" : log.directory + '/' + id),
+      archive_directory_(log.directory.empty() ? "" : log.directory + '/' + id),
       on_message_(std::move(on_message)) {
   signal(SIGPIPE, SIG_IGN);  // write() reports EPIPE instead
 }
 
 ProcessHost::~ProcessHost() {
   kill();
-  if (!archive_folder_.empty()) copy_files(folder(), archive_folder_);
+  if (!archive_directory_.empty()) copy_files(directory(), archive_directory_);
 }
 
 void ProcessHost::start() {
@@ -88,7 +88,7 @@ void ProcessHost::start() {
 }
 
 pid_t ProcessHost::start_process(const std::vector<std::string>& command, Streams streams) {
-  return process_.emplace(command, streams, folder()).pid();
+  return process_.emplace(command, streams, directory()).pid();
 }
 
 int ProcessHost::end_process(bool is_exiting) {
@@ -279,9 +279,9 @@ std::string shebang_error(const std::string& bin) {
   if (!interpreter.ends_with("/env") || program.find_first_of("-=/") != std::string::npos)
     return "";
   const char* const path = std::getenv("PATH");
-  for (const std::string& folder : split(path ? path : "/bin:/usr/bin", ':'))
-    if (access((folder + '/' + program).c_str(), X_OK) == 0) return "";
-  return missing(program, "is in no folder of PATH");
+  for (const std::string& directory : split(path ? path : "/bin:/usr/bin", ':'))
+    if (access((directory + '/' + program).c_str(), X_OK) == 0) return "";
+  return missing(program, "is in no directory of PATH");
 }
 
 }  // namespace eddy

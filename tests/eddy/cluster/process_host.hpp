@@ -16,8 +16,8 @@
 namespace eddy {
 
 /// A node in a process of its own, which reads and writes messages as lines of JSON. It leads a
-/// process group, so that whatever it starts is paused and killed with it. It runs in a folder of
-/// its own, which is empty at first and lives as long as this object. If it exits or prints
+/// process group, so that whatever it starts is paused and killed with it. It runs in a directory
+/// of its own, which is empty at first and lives as long as this object. If it exits or prints
 /// something else, the loop's run() throws NodeFailure.
 class ProcessHost : public NodeHost {
  public:
@@ -44,8 +44,8 @@ class ProcessHost : public NodeHost {
   [[noreturn]] void fail(const char* kind, const std::string& cause, const std::string& line = "");
 
  protected:
-  const std::filesystem::path& folder() const { return folder_.path(); }
-  /// Starts the program in the node's folder, and returns its process id.
+  const std::filesystem::path& directory() const { return directory_.path(); }
+  /// Starts the program in the node's directory, and returns its process id.
   virtual pid_t start_process(const std::vector<std::string>& command, Streams streams);
   /// Kills the process and everything that it started. If it is about to exit by itself, gives it
   /// time to do so. Returns its status, as waitpid() does.
@@ -67,8 +67,8 @@ class ProcessHost : public NodeHost {
   std::vector<std::string> command_;
   std::string id_;
   NodeLog log_;
-  TemporaryDirectory folder_;
-  std::filesystem::path archive_folder_;  ///< where its files are left in the end; may be empty
+  TemporaryDirectory directory_;
+  std::filesystem::path archive_directory_;  ///< where its files are left in the end; may be empty
   OnMessage on_message_;
 
   std::optional<ChildProcess> process_;  ///< unless a subclass starts the process

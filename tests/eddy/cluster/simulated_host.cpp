@@ -139,15 +139,15 @@ const glomers::Install& load_application(const std::string& bin,
   return loaded.emplace(key, install).first->second;
 }
 
-std::filesystem::path solutions_folder() {
+std::filesystem::path solutions_directory() {
   return executable_path().parent_path() / "solutions";
 }
 
-SimulatedHost::SimulatedHost(Scheduler& scheduler, glomers::Random random, glomers::Install install,
+SimulatedHost::SimulatedHost(EventLoop& loop, glomers::Random random, glomers::Install install,
                              const std::string& id, const NodeLog::Options& log,
                              OnMessage on_message, Latency lateness,
                              std::shared_ptr<Choices> choices)
-    : scheduler_(scheduler),
+    : loop_(loop),
       random_(random),
       install_(std::move(install)),
       id_(id),
@@ -169,7 +169,7 @@ void SimulatedHost::start() {
     throw NodeFailure("broken-start", id_, std::string("did not start: ") + error.what(), "",
                       log_.last_lines());
   }
-  last_step_ = clock_.at(scheduler_.now());
+  last_step_ = clock_.at(loop_.now());
 }
 
 void SimulatedHost::kill() {
@@ -195,7 +195,7 @@ void SimulatedHost::resume() {
 }
 
 void SimulatedHost::set_clock_rate(double rate) {
-  clock_.set_rate(rate, scheduler_.now());
+  clock_.set_rate(rate, loop_.now());
   set_alarm();
 }
 
@@ -213,7 +213,7 @@ void SimulatedHost::handle(const Message& message, Time received) {
 
 /// The time to pass to the node. It never goes back, though rounding may set the clock back.
 Time SimulatedHost::step_time() const {
-  return std::max(last_step_, clock_.at(scheduler_.now()));
+  return std::max(last_step_, clock_.at(loop_.now()));
 }
 
 void SimulatedHost::run_step(const std::function<void()>& step) {
@@ -230,13 +230,13 @@ void SimulatedHost::run_step(const std::function<void()>& step) {
 }
 
 void SimulatedHost::set_alarm() {
-  scheduler_.cancel(alarm_);
+  loop_.cancel(alarm_);
   if (!node_ || paused_) return;
   const auto due = node_->next_due();
   if (!due) return;
-  const Time late = *due > clock_.at(scheduler_.now()) ? lateness_.draw(random_)
-                                                       : Time(0);  // only a sleeper is late
-  alarm_ = scheduler_.at(clock_.when(*due) + late, [this, due = *due] { run_timers(due); });
+  const Time late =
+      *due > clock_.at(loop_.now()) ? lateness_.draw(random_) : Time(0);  // only a sleeper is late
+  alarm_ = loop_.at(clock_.when(*due) + late, [this, due = *due] { run_timers(due); });
 }
 
 void SimulatedHost::run_timers(Time due) {

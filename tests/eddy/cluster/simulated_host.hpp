@@ -34,15 +34,15 @@ const glomers::Program& load_program(const std::string& bin);
 const glomers::Install& load_application(const std::string& bin,
                                          const std::vector<std::string>& arguments);
 
-/// The folder beside this eddy with the project's nodes, each under the name of its workload.
-std::filesystem::path solutions_folder();
+/// The directory beside this eddy with the project's nodes, each under the name of its workload.
+std::filesystem::path solutions_directory();
 
 /// A node as an object in this process. Its work takes no time. A broken invariant in it is thrown
 /// as NodeFailure.
 class SimulatedHost : public NodeHost {
  public:
   /// `lateness` is how late its timers run, as on a busy machine. `choices` may be null.
-  SimulatedHost(Scheduler& scheduler, glomers::Random random, glomers::Install install,
+  SimulatedHost(EventLoop& loop, glomers::Random random, glomers::Install install,
                 const std::string& id, const NodeLog::Options& log, OnMessage on_message,
                 Latency lateness = {}, std::shared_ptr<Choices> choices = nullptr);
 
@@ -61,7 +61,7 @@ class SimulatedHost : public NodeHost {
   void set_alarm();
   void run_timers(Time due);
 
-  Scheduler& scheduler_;
+  EventLoop& loop_;
   glomers::Random random_;
   glomers::Install install_;
   std::string id_;

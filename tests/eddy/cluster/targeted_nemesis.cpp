@@ -29,7 +29,7 @@ void TargetedNemesis::start(const std::vector<std::string>& faults) {
 
 void TargetedNemesis::stop() {
   for (AimedFault& fault : faults_) {
-    scheduler_.cancel(fault.timer);
+    loop_.cancel(fault.timer);
     fault.countdown = 0;
     if (fault.heal) end(fault);
   }
@@ -54,7 +54,7 @@ void TargetedNemesis::observe(const NetworkEvent& event) {
 void TargetedNemesis::wait(AimedFault& fault) {
   Time gap = log_uniform(interval_ / 8, 2 * interval_, fault.random);
   if (fault.kind.has(FaultKind::kills)) gap /= 2;  // these are over soon, so there can be more
-  fault.timer = scheduler_.after(gap, [this, &fault] {
+  fault.timer = loop_.after(gap, [this, &fault] {
     fault.countdown = 1 + fault.random.below(3 * target_.cluster.ids().size());
   });
 }
@@ -67,7 +67,7 @@ void TargetedNemesis::aim(AimedFault& fault, const std::string& sender) {
   if (choice < 2 && busiest != activity_.end()) victim = busiest->first;
   if (choice == 4) victim.clear();  // the fault draws its nodes, and may take several
   const Time delay = fault.random.chance(0.5) ? Time(0) : log_uniform(1ms, 64ms, fault.random);
-  fault.timer = scheduler_.after(delay, [this, &fault, victim] { begin(fault, victim); });
+  fault.timer = loop_.after(delay, [this, &fault, victim] { begin(fault, victim); });
 }
 
 void TargetedNemesis::begin(AimedFault& fault, const std::string& victim) {
@@ -77,7 +77,7 @@ void TargetedNemesis::begin(AimedFault& fault, const std::string& victim) {
   const Fault injected = inject(fault.kind, target_, fault.random);
   fault.heal = injected.heal;
   record_(fault.kind.begin_f, injected.value);
-  fault.timer = scheduler_.after(draw_duration(fault), [this, &fault] {
+  fault.timer = loop_.after(draw_duration(fault), [this, &fault] {
     end(fault);
     wait(fault);
   });

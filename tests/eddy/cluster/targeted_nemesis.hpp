@@ -19,9 +19,9 @@ namespace eddy {
 class TargetedNemesis {
  public:
   /// Gaps and durations range from a fraction of `interval` to a few times that.
-  TargetedNemesis(Scheduler& scheduler, Random random, Time interval, const FaultTarget& target,
+  TargetedNemesis(EventLoop& loop, Random random, Time interval, const FaultTarget& target,
                   Nemesis::Record record)
-      : scheduler_(scheduler),
+      : loop_(loop),
         seed_(random.next()),
         interval_(interval),
         target_(target),
@@ -48,7 +48,7 @@ class TargetedNemesis {
   void end(AimedFault& fault);
   Time draw_duration(AimedFault& fault) const;
 
-  Scheduler& scheduler_;
+  EventLoop& loop_;
   std::uint64_t seed_;
   Time interval_;
   FaultTarget target_;

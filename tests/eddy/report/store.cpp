@@ -37,20 +37,20 @@ void point_latest(const fs::path& root, const fs::path& target, std::error_code&
 }  // namespace
 
 Store::Store(const fs::path& root, const std::string& workload)
-    : folder_(root / workload / time_stamp()) {
+    : directory_(root / workload / time_stamp()) {
   std::error_code failed;
   fs::create_directories(root / workload, failed);
-  if (!failed && !fs::create_directory(folder_, failed) && !failed) {  // two tests in one ms
-    folder_ += fmt::format("-{}", getpid());
-    fs::create_directory(folder_, failed);
+  if (!failed && !fs::create_directory(directory_, failed) && !failed) {  // two tests in one ms
+    directory_ += fmt::format("-{}", getpid());
+    fs::create_directory(directory_, failed);
   }
   if (failed) {
     failures_.push_back(
-        fmt::format("cannot make the folder {}: {}", folder_.string(), failed.message()));
+        fmt::format("cannot make the directory {}: {}", directory_.string(), failed.message()));
     return;
   }
   exists_ = true;
-  point_latest(root, fs::relative(folder_, root), failed);
+  point_latest(root, fs::relative(directory_, root), failed);
   if (failed)
     failures_.push_back(
         fmt::format("cannot replace {}: {}", (root / "latest").string(), failed.message()));
@@ -58,8 +58,8 @@ Store::Store(const fs::path& root, const std::string& workload)
 
 std::string Store::node_logs() {
   std::error_code failed;
-  if (exists_) fs::create_directory(folder_ / "node-logs", failed);
-  return exists_ && !failed ? (folder_ / "node-logs").string() : "";
+  if (exists_) fs::create_directory(directory_ / "node-logs", failed);
+  return exists_ && !failed ? (directory_ / "node-logs").string() : "";
 }
 
 bool Store::attempt(const std::function<void()>& write) {
@@ -86,8 +86,8 @@ std::string read_file(const fs::path& path) {
   return text;
 }
 
-Json read_results(const fs::path& folder) {
-  const fs::path file = folder / "results.json";
+Json read_results(const fs::path& directory) {
+  const fs::path file = directory / "results.json";
   std::optional<Json> results = try_parse(read_file(file));
   if (!results || !results->is_object())
     throw std::runtime_error(file.string() + " is damaged: it is not a JSON object");

@@ -9,19 +9,19 @@
 
 namespace eddy {
 
-/// The folder of one test: <root>/<workload>/<time>/. The symbolic link <root>/latest points to it.
-/// If a file cannot be written, the test goes on: its verdict matters more.
+/// The directory of one test: <root>/<workload>/<time>/. The symbolic link <root>/latest points to
+/// it. If a file cannot be written, the test goes on: its verdict matters more.
 class Store {
  public:
-  /// Creates the folder.
+  /// Creates the directory.
   Store(const std::filesystem::path& root, const std::string& workload);
 
-  const std::filesystem::path& folder() const { return folder_; }
+  const std::filesystem::path& directory() const { return directory_; }
 
-  /// Creates the folder node-logs/ and returns its path; empty if that fails.
+  /// Creates the directory node-logs/ and returns its path; empty if that fails.
   std::string node_logs();
 
-  /// Calls `write`, which writes a file in the folder and may throw std::runtime_error. Returns
+  /// Calls `write`, which writes a file in the directory and may throw std::runtime_error. Returns
   /// whether it succeeded.
   bool attempt(const std::function<void()>& write);
   bool write(const std::filesystem::path& file, const std::string& text);
@@ -30,7 +30,7 @@ class Store {
   std::vector<std::string>& failures() { return failures_; }
 
  private:
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   bool exists_ = false;
   std::vector<std::string> failures_;
 };
@@ -39,8 +39,8 @@ class Store {
 
 std::string read_file(const std::filesystem::path& path);
 
-/// Reads the results.json of a test's folder.
-Json read_results(const std::filesystem::path& folder);
+/// Reads the results.json of a test's directory.
+Json read_results(const std::filesystem::path& directory);
 
 /// The file appears under its name only when it is complete. If this fails, an older file of that
 /// name stays as it was.

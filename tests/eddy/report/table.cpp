@@ -108,7 +108,7 @@ std::string figures_text(const Json& row) {
   return text;
 }
 
-void write_table(const fs::path& folder, Json table) {
+void write_table(const fs::path& directory, Json table) {
   table["time"] = std::time(nullptr);
   for (Json& row : table["rows"])
     row["why"] = printable(row.value("why", ""));  // it may quote a node
@@ -118,13 +118,13 @@ void write_table(const fs::path& folder, Json table) {
   constexpr std::string_view marker = "<!--data-->";
   std::string page(table_page);
   page.replace(page.find(marker), marker.size(), data);
-  write_file(folder / "index.html", page);
+  write_file(directory / "index.html", page);
 }
 
-void write_index(const fs::path& folder) {
+void write_index(const fs::path& directory) {
   constexpr std::size_t max_tests = 200;
   std::multimap<fs::file_time_type, fs::path, std::greater<>> tests;
-  for (auto entry = fs::recursive_directory_iterator(folder); entry != fs::end(entry); ++entry) {
+  for (auto entry = fs::recursive_directory_iterator(directory); entry != fs::end(entry); ++entry) {
     const fs::path file = entry->path();
     if (file.filename() == "node-logs") entry.disable_recursion_pending();  // may have thousands
     if (file.filename() == "results.json" && fs::exists(file.parent_path() / "report.html"))
@@ -139,14 +139,14 @@ void write_index(const fs::path& folder) {
     } catch (const std::runtime_error& error) {
       results = {{"error", error.what()}, {"why", error.what()}};
     }
-    const fs::path test = file.parent_path().lexically_relative(folder);
+    const fs::path test = file.parent_path().lexically_relative(directory);
     rows.push_back(row_of(results));
     rows.back().update({{"name", results.value("/options/workload"_json_pointer, "")},
                         {"title", test.generic_string()},
                         {"options", results.value("again", "")},
                         {"report", (test / "report.html").generic_string()}});
   }
-  write_table(folder, {{"title", "Tests"}, {"subtitle", folder.string()}, {"rows", rows}});
+  write_table(directory, {{"title", "Tests"}, {"subtitle", directory.string()}, {"rows", rows}});
 }
 
 }  // namespace eddy

@@ -24,12 +24,12 @@ Json row_of(const Json& results, const Limits& limits = {});
 /// "msgs/op 1.08 (< 30), lag-s 0.1"
 std::string figures_text(const Json& row);
 
-/// Writes index.html into the folder: a page for {"title", "subtitle", "rows"}. Besides the fields
-/// of row_of(), rows have `name`, `title`, `options`, and perhaps `report`, the path of the test's
-/// page from the folder.
-void write_table(const std::filesystem::path& folder, Json table);
+/// Writes index.html into the directory: a page for {"title", "subtitle", "rows"}. Besides the
+/// fields of row_of(), rows have `name`, `title`, `options`, and perhaps `report`, the path of the
+/// test's page from the directory.
+void write_table(const std::filesystem::path& directory, Json table);
 
-/// The same for the newest 200 tests below the folder.
-void write_index(const std::filesystem::path& folder);
+/// The same for the newest 200 tests below the directory.
+void write_index(const std::filesystem::path& directory);
 
 }  // namespace eddy

@@ -22,8 +22,7 @@ class ProgressMonitor {
   /// `culprit` is empty unless virtual time passes more slowly than real time.
   using Show = std::function<void(const std::string& culprit)>;
 
-  ProgressMonitor(const Scheduler& scheduler, Show show)
-      : scheduler_(scheduler), show_(std::move(show)) {}
+  ProgressMonitor(const EventLoop& loop, Show show) : loop_(loop), show_(std::move(show)) {}
 
   void on_delivery(const glomers::Message& message) {
     poll();
@@ -42,10 +41,10 @@ class ProgressMonitor {
     const Clock::time_point now = Clock::now();
     spent_[{busy_, last_types_[busy_]}] += now - std::exchange(polled_, now);
     if (now - shown_ < 500ms) return;
-    const bool is_slow = 2 * (scheduler_.now() - virtual_shown_) < now - shown_;
+    const bool is_slow = 2 * (loop_.now() - virtual_shown_) < now - shown_;
     show_(is_slow ? culprit() : "");
     shown_ = now;
-    virtual_shown_ = scheduler_.now();
+    virtual_shown_ = loop_.now();
     spent_.clear();
     computing_.clear();
   }
@@ -63,7 +62,7 @@ class ProgressMonitor {
                        printable(abbreviate(type)));
   }
 
-  const Scheduler& scheduler_;
+  const EventLoop& loop_;
   Show show_;
   std::map<std::string, std::string> last_types_;  ///< by receiver
   std::string busy_;                               ///< the receiver that has been running
@@ -71,7 +70,7 @@ class ProgressMonitor {
   std::map<std::pair<std::string, std::string>, Clock::duration> spent_;  ///< by receiver and type
   Clock::time_point polled_ = Clock::now();
   Clock::time_point shown_ = polled_;
-  Time virtual_shown_ = scheduler_.now();
+  Time virtual_shown_ = loop_.now();
 };
 
 }  // namespace eddy

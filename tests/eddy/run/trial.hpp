@@ -31,9 +31,9 @@ struct Trial {
 
   bool nodes_started = false;  ///< all have replied to `init`
   bool was_directed = false;   ///< by a Director, whose faults are not all in the history
-  Time began{0};               ///< when the history's time is 0, by the scheduler's clock
+  Time began{0};               ///< when the history's time is 0, by the event loop's clock
   Time main_phase{0};          ///< for how long operations were begun
-  Time lag{0};                 ///< see Scheduler::lag(); since the first operation
+  Time lag{0};                 ///< see EventLoop::lag(); since the first operation
 
   Results results;
 

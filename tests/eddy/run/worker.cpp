@@ -9,9 +9,9 @@ namespace eddy {
 using glomers::ErrorCode;
 using glomers::RpcError;
 
-NetworkPort::NetworkPort(Scheduler& scheduler, Network& network, std::string client,
-                         std::string node, Time reply_timeout, StrayReplies* stray_replies)
-    : scheduler_(scheduler),
+NetworkPort::NetworkPort(EventLoop& loop, Network& network, std::string client, std::string node,
+                         Time reply_timeout, StrayReplies* stray_replies)
+    : loop_(loop),
       network_(network),
       client_(std::move(client)),
       node_(std::move(node)),
@@ -22,12 +22,12 @@ NetworkPort::NetworkPort(Scheduler& scheduler, Network& network, std::string cli
 
 NetworkPort::~NetworkPort() {
   network_.remove(client_);
-  for (const auto& [msg_id, call] : calls_) scheduler_.cancel(call.timeout);
+  for (const auto& [msg_id, call] : calls_) loop_.cancel(call.timeout);
 }
 
 void NetworkPort::rpc(Json body, std::function<void(RpcResult)> callback) {
   const std::int64_t msg_id = ++last_msg_id_;
-  const TimerId timeout = scheduler_.after(reply_timeout_, [this, msg_id] {
+  const TimerId timeout = loop_.after(reply_timeout_, [this, msg_id] {
     const std::string& type = calls_.at(msg_id).type;
     const std::string text =
         fmt::format("no reply to `{}` within {} ms; expected {}", type, reply_timeout_ / 1ms,
@@ -72,7 +72,7 @@ void NetworkPort::handle(const Message& message) {
 
 void NetworkPort::finish(std::int64_t msg_id, RpcResult result) {
   auto call = calls_.extract(msg_id);
-  scheduler_.cancel(call.mapped().timeout);
+  loop_.cancel(call.mapped().timeout);
   call.mapped().callback(std::move(result));
 }
 
@@ -91,7 +91,7 @@ Worker::Worker(const TestContext& context, int thread, std::string node)
 
 void Worker::open_client() {
   client_id_ = context_.client_of_process(process_);
-  port_ = std::make_unique<NetworkPort>(context_.scheduler, context_.network, client_id_, node_,
+  port_ = std::make_unique<NetworkPort>(context_.loop, context_.network, client_id_, node_,
                                         context_.workload.reply_timeout, context_.stray_replies);
   client_ = context_.workload.client;
   needs_client_ = false;
@@ -116,7 +116,7 @@ void Worker::perform(const Invocation& invocation, std::function<void()> done) {
   context_.workload.observe(context_.recorder.record(make_op(OpType::invoke, invocation.value)));
   client_(invocation, *port_, [this, done = std::move(done)](Completion completion) {
     // Not within the client's own call, as complete() may lead to its destruction.
-    context_.scheduler.after(Time(0), [this, done, ended = std::move(completion)]() mutable {
+    context_.loop.after(Time(0), [this, done, ended = std::move(completion)]() mutable {
       complete(std::move(ended));
       done();
     });

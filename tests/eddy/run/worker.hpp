@@ -23,7 +23,7 @@ using StrayReplies = std::map<std::string, std::string>;
 /// and leaves it when this is destroyed.
 class NetworkPort : public ClientPort {
  public:
-  NetworkPort(Scheduler& scheduler, Network& network, std::string client, std::string node,
+  NetworkPort(EventLoop& loop, Network& network, std::string client, std::string node,
               Time reply_timeout = default_reply_timeout, StrayReplies* stray_replies = nullptr);
   ~NetworkPort() override;
   NetworkPort(const NetworkPort&) = delete;
@@ -46,7 +46,7 @@ class NetworkPort : public ClientPort {
   void handle(const Message& message);
   void finish(std::int64_t msg_id, RpcResult result);
 
-  Scheduler& scheduler_;
+  EventLoop& loop_;
   Network& network_;
   std::string client_;
   std::string node_;
@@ -61,15 +61,15 @@ class NetworkPort : public ClientPort {
 /// Records the history of a test: gives each event its index and its time.
 class Recorder {
  public:
-  Recorder(Scheduler& scheduler, History& history) : scheduler_(scheduler), history_(history) {}
+  Recorder(EventLoop& loop, History& history) : loop_(loop), history_(history) {}
 
   /// Times in the history count from this call. Returns its time.
-  Time start() { return origin_ = scheduler_.now(); }
+  Time start() { return origin_ = loop_.now(); }
 
   /// Returns the event as it is in the history, valid until the next call.
   const Op& record(Op op) {
     op.index = static_cast<std::int64_t>(history_.size());
-    op.time_ns = (scheduler_.now() - origin_).count();
+    op.time_ns = (loop_.now() - origin_).count();
     if (op.process != nemesis_process && op.type == OpType::invoke) ++invocations_;
     return history_.emplace_back(std::move(op));
   }
@@ -81,7 +81,7 @@ class Recorder {
   std::size_t invocations() const { return invocations_; }
 
  private:
-  Scheduler& scheduler_;
+  EventLoop& loop_;
   History& history_;
   Time origin_{0};
   std::size_t invocations_ = 0;
@@ -89,7 +89,7 @@ class Recorder {
 
 /// What the workers of a test share.
 struct TestContext {
-  Scheduler& scheduler;
+  EventLoop& loop;
   Network& network;
   Recorder& recorder;
   Workload& workload;

@@ -56,8 +56,8 @@ using OnProgramLine = std::function<bool(const std::string& line)>;
 /// Runs a command with `input` as its standard input, and calls `on_line` for each line of its
 /// output that is not blank. Ends the program and its children once it exits or `on_line` returns
 /// false. Returns why it failed, followed by the end of its standard error; empty if it did not.
-std::string run_program(const Words& command, const std::string& input, Time time_limit,
-                        const OnProgramLine& on_line) {
+std::string read_lines_from(const Words& command, const std::string& input, Time time_limit,
+                            const OnProgramLine& on_line) {
   constexpr std::size_t max_line_bytes = 1 << 20;
   constexpr std::size_t max_log_bytes = 2000;
   constexpr Time max_silent_wait = 3s;
@@ -143,7 +143,7 @@ Requests read_requests(const Words& command, std::size_t count) {
   const std::string name = joined(command, " ");
   Requests requests;
   std::size_t number = 0;
-  const std::string failure = run_program(command, "", 30s, [&](const std::string& line) {
+  const std::string failure = read_lines_from(command, "", 30s, [&](const std::string& line) {
     ++number;
     try {
       add_request(line, requests);
@@ -221,7 +221,7 @@ CheckResult check_with(const std::string& file, const History& history) {
   constexpr std::size_t max_mistakes = 10'000;  // a program may print without end
   Words lines;
   const std::string failure =
-      run_program({file, "check"}, to_jsonl(history), 600s, [&](const std::string& line) {
+      read_lines_from({file, "check"}, to_jsonl(history), 600s, [&](const std::string& line) {
         lines.push_back(line);
         return lines.size() < max_mistakes;
       });

@@ -54,7 +54,7 @@ TEST_CASE("results are printed as text or as JSON") {
   CHECK(Json::parse(eddy.output())["duplicated-count"] == 1);
 }
 
-TEST_CASE("a folder is judged by its history") {
+TEST_CASE("a directory is judged by its history") {
   CommandLine eddy;
   CHECK(eddy.run("check -w unique-ids .") == 254);
   eddy.write("history.edn",
@@ -74,7 +74,7 @@ TEST_CASE("a test's history is judged by the consistency models of the test") {
     CHECK(eddy.run("check -w txn-rw-register " + path) == 0);
 }
 
-TEST_CASE("the folder of a test is judged by the test's consistency models") {
+TEST_CASE("the directory of a test is judged by the test's consistency models") {
   CommandLine eddy;
   eddy.write("history.edn", stale_read);
   CHECK(eddy.run("check -w txn-rw-register .") == 1);

@@ -1,5 +1,5 @@
 // eddy as a program. CMake defines EDDY_BROKEN_NODE as the path of a node that has a bug of choice,
-// BUILD as the build folder, and SOURCE as the project's folder.
+// BUILD as the build directory, and SOURCE as the project's directory.
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/history.hpp"
@@ -282,7 +282,7 @@ TEST_CASE("a program is tested as a workload like any other") {
 
 TEST_CASE("each naive node fails as the README of its challenge shows", "[.slow]") {
   struct Naive {
-    std::string folder;
+    std::string directory;
     std::string failing_options;
     std::string anomaly;
     std::string passing_options;
@@ -302,9 +302,9 @@ TEST_CASE("each naive node fails as the README of its challenge shows", "[.slow]
               "G1b",
               "-w txn-rw-register --node-count 1 --rate 50 --consistency-models read-committed"}}) {
     const std::string test = "test --simulate --seed 1 --time-limit 10 --bin " BUILD "/" +
-                             node.folder + "/naive_" + node.folder + " ";
+                             node.directory + "/naive_" + node.directory + " ";
     CHECK(eddy.run(test + node.failing_options) == 1);
-    INFO(node.folder << ": " << eddy.output());
+    INFO(node.directory << ": " << eddy.output());
     CHECK(contains(eddy.output(), node.anomaly));
     CHECK(eddy.run(test + node.passing_options) == 0);
   }

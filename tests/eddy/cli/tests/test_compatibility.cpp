@@ -20,7 +20,8 @@
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
-// CMake defines EDDY as the path of the program, and COMPATIBILITY_PROGRAMS as that of this folder.
+// CMake defines EDDY as the path of the program, and COMPATIBILITY_PROGRAMS as that of this
+// directory.
 
 namespace eddy {
 namespace {
@@ -219,17 +220,17 @@ struct Outcome {
 };
 
 /// The marker is an argument of the node, by which processes that outlive the test can be found.
-Outcome outcome_of(const Stranger& stranger, const std::string& options, const fs::path& folder,
+Outcome outcome_of(const Stranger& stranger, const std::string& options, const fs::path& directory,
                    const std::string& marker) {
-  fs::create_directories(folder);
-  const std::string command = "cd " + folder.string() + " && env -u PYTHONUNBUFFERED " + EDDY +
+  fs::create_directories(directory);
+  const std::string command = "cd " + directory.string() + " && env -u PYTHONUNBUFFERED " + EDDY +
                               " test --seed 1 " + options + " --bin " + COMPATIBILITY_PROGRAMS +
                               "/" + stranger.program + " " + stranger.test +
                               (contains(stranger.test, " -- ") ? " " : " -- ") + marker +
                               " > output 2> errors; status=$?; cat errors >> output; exit $status";
   const int status = std::system(command.c_str());
   std::ostringstream output;
-  output << std::ifstream(folder / "output").rdbuf();
+  output << std::ifstream(directory / "output").rdbuf();
   return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, output.str()};
 }
 
@@ -271,12 +272,12 @@ std::string first_lines(const std::string& text, int count) {
 
 /// What eddy has to say must stand in so many of its first lines.
 void check_all(const std::vector<Stranger>& all, const std::string& options, int lines) {
-  const fs::path folder = fs::temp_directory_path() / ("strangers-" + std::to_string(getpid()));
+  const fs::path directory = fs::temp_directory_path() / ("strangers-" + std::to_string(getpid()));
   const auto marker = [&](std::size_t i) {
-    return folder.filename().string() + "-" + std::to_string(i) + "-";
+    return directory.filename().string() + "-" + std::to_string(i) + "-";
   };
   const auto run = [&](std::size_t i) {
-    return outcome_of(all[i], options, folder / std::to_string(i), marker(i));
+    return outcome_of(all[i], options, directory / std::to_string(i), marker(i));
   };
   const std::vector<Outcome> outcomes = run_all(all.size(), run);
   for (std::size_t i = 0; i < all.size(); ++i) {
@@ -288,7 +289,7 @@ void check_all(const std::vector<Stranger>& all, const std::string& options, int
       CHECK(contains(first_lines(outcome.output, lines), text));
     CHECK(ends(marker(i)));
   }
-  fs::remove_all(folder);
+  fs::remove_all(directory);
 }
 
 bool has_python() {

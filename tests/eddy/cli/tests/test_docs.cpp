@@ -1,4 +1,4 @@
-// What eddy's documents say must be true. CMake defines SOURCE as the project's folder, and
+// What eddy's documents say must be true. CMake defines SOURCE as the project's directory, and
 // EDDY_BROKEN_NODE as the path of a node.
 
 #include <filesystem>
@@ -64,10 +64,10 @@ TEST_CASE("Maelstrom's options work, do nothing and say so, or are refused") {
     CHECK(eddy.run(test + options) == 0);
     CHECK(contains(eddy.output(), "does nothing here"));
   }
-  for (const std::string refused :
+  for (const std::string unsupported :
        {"serve", "demo", "doc", "test -w txn-rw-register --consistency-models linearizable"}) {
-    INFO(refused);
-    CHECK(eddy.run(refused) == 254);
+    INFO(unsupported);
+    CHECK(eddy.run(unsupported) == 254);
   }
 }
 

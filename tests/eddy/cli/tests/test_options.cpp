@@ -45,7 +45,7 @@ TEST_CASE("invalid options are refused with the reason") {
   CHECK(contains(error([](TestOptions& o) { o.concurrency = "2x"; }), "--concurrency"));
   CHECK(contains(error([](TestOptions& o) {
                    o.node_count = 1;
-                   o.node_names = {"a/b"};  // its log would be in a folder that does not exist
+                   o.node_names = {"a/b"};  // its log would be in a directory that does not exist
                  }),
                  "slash"));
 }
@@ -67,21 +67,21 @@ TEST_CASE("a strict test with kill needs a node that survives it") {
 TEST_CASE("the numbers of operations are written as ranges") {
   TestOptions options;
   options.operations = {0, 1, 2, 3, 4, 9, 17, 18};
-  const Option option = test_options(options, {"operations"}).at(0);
-  CHECK(option.text() == "0-4,9,17-18");
+  const Flag flag = test_flags(options, {"operations"}).at(0);
+  CHECK(flag.text() == "0-4,9,17-18");
   for (const char* text : {"0-4,9,17-18", "7", "none"}) {
-    option.set(text);
-    CHECK(option.text() == text);
+    flag.set(text);
+    CHECK(flag.text() == text);
   }
   for (const char* text : {"", "1,", "-", "1-", "a", "1.5", "2-1", "3,3", "1 2", "999999999999"})
-    CHECK_THROWS_AS(option.set(text), std::invalid_argument);
+    CHECK_THROWS_AS(flag.set(text), std::invalid_argument);
 }
 
 TEST_CASE("a flag is true or false") {
   TestOptions options;
-  parse_options({"--strict", "--simulate=false"}, test_options(options));
+  parse_flags({"--strict", "--simulate=false"}, test_flags(options));
   CHECK((options.strict && !options.simulate));
-  CHECK_THROWS_AS(parse_options({"--strict=no"}, test_options(options)), std::invalid_argument);
+  CHECK_THROWS_AS(parse_flags({"--strict=no"}, test_flags(options)), std::invalid_argument);
 }
 
 TEST_CASE("concurrency is a number of clients, or of clients per node") {

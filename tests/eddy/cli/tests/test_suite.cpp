@@ -99,7 +99,7 @@ TEST_CASE("a program's name says which parts it is for") {
   const auto program = [](const Words& names, const char* part, const char* workload) {
     SuiteRunner eddy;
     for (const std::string& name : names) eddy.write(name, "");
-    return find_program(eddy.folder(), part, workload).filename().string();
+    return find_program(eddy.directory(), part, workload).filename().string();
   };
   const Words words = {"grow-only-counter", "uid-generation",  "replicated-logs",
                        "TotallyAvailable",  "txn-list-append", "pn_counter"};
@@ -181,9 +181,9 @@ exit 1
 )");
   const Json rows = eddy.rows("--bin-dir programs --only 1 --quick --maelstrom maelstrom", 1);
   CHECK(rows[0]["verdict"] == "invalid");
-  const std::string folder = "store/latest/1/store/latest/";
-  CHECK(eddy.text_of(folder + "arguments") ==
-        "test --bin " + (eddy.folder() / "programs/echo").string() +
+  const std::string directory = "store/latest/1/store/latest/";
+  CHECK(eddy.text_of(directory + "arguments") ==
+        "test --bin " + (eddy.directory() / "programs/echo").string() +
             " -w echo --node-count 1 --time-limit 10 --time-limit 5\n");
-  CHECK(contains(eddy.text_of(folder + "report.html"), "data-results"));
+  CHECK(contains(eddy.text_of(directory + "report.html"), "data-results"));
 }

@@ -35,7 +35,7 @@ TEST_CASE("a module whose symbols cannot be read is assumed to have static varia
 TEST_CASE("the library and the solutions have no static variables, which slow down simulations") {
   for (const std::string workload :
        {"echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"}) {
-    const ModuleState& state = state_of_module(solutions_folder() / workload);
+    const ModuleState& state = state_of_module(solutions_directory() / workload);
     INFO(workload << " " << state.reason << ". Make it constexpr, or see common/README.md.");
     CHECK(state.needs == ModuleState::Needs::nothing);
   }

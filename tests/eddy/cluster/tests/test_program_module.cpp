@@ -15,11 +15,11 @@ namespace {
 namespace fs = std::filesystem;
 using glomers::Json;
 
-/// A folder that is removed after the test.
+/// A directory that is removed after the test.
 struct ModuleDirectory {
   ModuleDirectory() { fs::create_directories(path); }
   ~ModuleDirectory() { fs::remove_all(path); }
-  // The folder for temporary files has another canonical path on macOS.
+  // The directory for temporary files has another canonical path on macOS.
   fs::path path =
       fs::canonical(fs::temp_directory_path()) / ("program-module-" + std::to_string(getpid()));
 };
@@ -59,17 +59,17 @@ TEST_CASE("arguments that the program does not accept are refused") {
 }
 
 TEST_CASE("a program without a module cannot be loaded") {
-  const ModuleDirectory folder;
-  std::ofstream(folder.path / "node.py") << "#!/usr/bin/env python3\n";
-  const std::string text = loading_error(folder.path / "node.py");
-  CHECK(contains(text, "no " + (folder.path / "node.py.so").string() + " beside it"));
+  const ModuleDirectory directory;
+  std::ofstream(directory.path / "node.py") << "#!/usr/bin/env python3\n";
+  const std::string text = loading_error(directory.path / "node.py");
+  CHECK(contains(text, "no " + (directory.path / "node.py.so").string() + " beside it"));
   CHECK(contains(text, "glomers_node()"));
-  CHECK_FALSE(has_module(folder.path / "node.py"));
+  CHECK_FALSE(has_module(directory.path / "node.py"));
 }
 
 TEST_CASE("a node's module that was built with other headers is refused") {
-  const ModuleDirectory folder;
-  const std::string text = loading_error(with_module(folder.path / "old", EDDY_OTHER_HEADERS));
+  const ModuleDirectory directory;
+  const std::string text = loading_error(with_module(directory.path / "old", EDDY_OTHER_HEADERS));
   CHECK(contains(text, "built against another version of the library"));
   CHECK(contains(text, "module: glomers "));
   CHECK(contains(text, "(headers 0000"));
@@ -77,11 +77,11 @@ TEST_CASE("a node's module that was built with other headers is refused") {
 }
 
 TEST_CASE("other files are refused as modules") {
-  const ModuleDirectory folder;
-  const std::string other = with_module(folder.path / "other", EDDY_NO_PROGRAM);
+  const ModuleDirectory directory;
+  const std::string other = with_module(directory.path / "other", EDDY_NO_PROGRAM);
   CHECK(contains(loading_error(other), "it is not a node's module"));
-  std::ofstream(folder.path / "text") << "no object";
-  const std::string program = with_module(folder.path / "program", folder.path / "text");
+  std::ofstream(directory.path / "text") << "no object";
+  const std::string program = with_module(directory.path / "program", directory.path / "text");
   CHECK(contains(loading_error(program), "cannot simulate " + program + ".so: "));
 }
 

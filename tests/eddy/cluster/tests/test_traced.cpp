@@ -143,7 +143,7 @@ TEST_CASE("a program that spins makes progress") {
            std::tuple("zero = os.open('/dev/zero', os.O_RDONLY)\n"
                       "for _ in range(60_000): os.read(zero, 1)",
                       0.01, 0.5),
-           // A log outside the node's folder, a file that is polled, and a check for forks.
+           // A log outside the node's directory, a file that is polled, and a check for forks.
            std::tuple("log = os.open('/tmp', os.O_TMPFILE | os.O_RDWR)\n"
                       "for _ in range(5000): os.write(log, b'%f' % time.time())",
                       0., 0.05),

@@ -69,7 +69,7 @@ void sync_mappings(const TracedThread& thread, Disk& disk, off_t address, off_t 
     if (!file.ends_with(" (deleted)"))
       disk.sync(file, Disk::Range{offset + std::max(address, begin) - begin,
                                   offset + std::min(address_end, end) - begin});
-    else if (file.starts_with(thread.node.folder))  // it may have another name
+    else if (file.starts_with(thread.node.directory))  // it may have another name
       disk.sync_all();
   }
 }
@@ -86,7 +86,7 @@ bool Tracer::begin_file_call(TracedThread& thread, Registers& r) {
   std::error_code closed;
   const std::string file =
       may_be_file && fs::is_regular_file(fd_path(thread, fd), closed) ? file_of(thread, fd) : "";
-  const bool is_inside = file.starts_with(node.folder);
+  const bool is_inside = file.starts_with(node.directory);
   if (is_inside && changed && node.disk) {
     thread.registers = r;
     thread.changes_file = true;
@@ -125,7 +125,7 @@ void TracedNode::use_disk(const std::function<void(Disk&)>& use) const {
   try {
     if (disk) use(*disk);
   } catch (const fs::filesystem_error& error) {
-    const std::string name = abbreviate(error.path1().lexically_relative(folder));
+    const std::string name = abbreviate(error.path1().lexically_relative(directory));
     host.fail("unreadable-file",
               fmt::format("has a file or directory that power-failure cannot copy: {}: {}", name,
                           error.code().message()));

@@ -197,10 +197,10 @@ bool mount_private_files(const RandomPipe& random) {
 /// Leaves only the variables that programs need to start, so that the same seed gives the same run
 /// in another shell. Go programs get an environment of fixed size: even the length of $PATH affects
 /// the timing of their garbage collection.
-void clean_environment(const std::string& program, const std::string& folder) {
+void clean_environment(const std::string& program, const std::string& directory) {
   // The JVM and .NET would create files in /tmp that are named after the process id, which nodes in
   // parallel tests share.
-  std::vector<std::string> kept = {"LANG=C.UTF-8", "TZ=UTC", "TMPDIR=" + folder,
+  std::vector<std::string> kept = {"LANG=C.UTF-8", "TZ=UTC", "TMPDIR=" + directory,
                                    "DOTNET_EnableDiagnostics=0",
                                    "JAVA_TOOL_OPTIONS=-XX:+PerfDisableSharedMem"};
   std::vector<std::string> endings = {"PATH", "HOME", "ROOT", "LIB", "LIBS", "USER"};
@@ -302,14 +302,14 @@ pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
     char byte = 0;
     if (read(attached.read_end, &byte, 1) != 1) _exit(1);
     if (getpid() == 1) mount_private_files(node.random_pipe);  // or see why_not_repeatable()
-    if (chdir(node.folder.c_str()) != 0) _exit(1);
+    if (chdir(node.directory.c_str()) != 0) _exit(1);
     if (getpid() == 1 && fork_with_id(static_cast<pid_t>(number + 2)) != 0) {
       // The first process of a namespace is special to the kernel, so it only starts the node.
       syscall(SYS_close_range, 0, ~0U, 0);
       while (wait(nullptr) > 0) continue;
       _exit(0);
     }
-    clean_environment(program, node.folder);
+    clean_environment(program, node.directory);
     personality(ADDR_NO_RANDOMIZE);
     install_syscall_filter(node.disk != nullptr);
     std::this_thread::sleep_for(start);

@@ -28,8 +28,6 @@
 namespace eddy {
 namespace {
 
-using State = TracedThread::State;
-
 /// What the kernel returns inside when a signal interrupts a system call that it may repeat.
 constexpr std::int64_t restart_unless_handled = -514;
 
@@ -250,7 +248,7 @@ void Tracer::begin_syscall(TracedThread& thread) {
     case SYS_read:
       if (r[0] > STDERR_FILENO) node.random_pipe.fill(node.random);
       if (r[0] != STDIN_FILENO || node.other_inputs.contains(thread.pid)) break;
-      return node.host.has_read_all() ? set_state(thread, State::parked) : hold(thread);
+      return node.host.has_read_all() ? set_state(thread, ThreadState::parked) : hold(thread);
     case SYS_write:
     case SYS_writev:
       if (r[0] > STDERR_FILENO) break;
@@ -402,7 +400,7 @@ Time Tracer::late(TracedNode& node, Time end) {
 void Tracer::park(TracedThread& thread, const Registers& registers, Time end) {
   thread.registers = registers;
   thread.deadline = late(thread.node, end);
-  set_state(thread, State::parked);
+  set_state(thread, ThreadState::parked);
 }
 
 void Tracer::unpark(TracedThread& thread, std::int64_t result) {
@@ -452,7 +450,7 @@ void Tracer::emulate_futex(TracedThread& thread, Registers& r, Time end) {
 void Tracer::interrupt_parked(TracedNode& node) {
   std::set<pid_t> interrupted;  // a signal to a process interrupts only one of its threads
   for (const auto& thread : node.threads) {
-    if (thread->state != State::parked || is_among(syncing_calls, thread->syscall)) continue;
+    if (thread->state != ThreadState::parked || is_among(syncing_calls, thread->syscall)) continue;
     SignalSets signals(thread->tid);
     if (interrupted.contains(thread->pid)) signals.shared = 0;
     if (signals.effective() == 0) continue;
@@ -475,12 +473,12 @@ void Tracer::offer_input(TracedNode& node) {
   end_short_sleeps(node);
   for (const auto& thread : node.threads) {  // that poll or busy-wait for input
     thread->backoff = Time(0);
-    if (thread->state == State::ready &&
+    if (thread->state == ThreadState::ready &&
         (std::exchange(thread->polls, 0) > 0 || thread->was_preempted))
       hold(*thread);
   }
   for (const auto& thread : node.threads)
-    if (thread->state == State::parked && thread->syscall == SYS_read) return hold(*thread);
+    if (thread->state == ThreadState::parked && thread->syscall == SYS_read) return hold(*thread);
 }
 
 std::uint64_t SignalSets::effective() const {

@@ -13,8 +13,8 @@ class TracedHost : public ProcessHost {
       : ProcessHost(tracer, command, id, log, std::move(on_message)),
         tracer_(tracer),
         node_(*this, random) {
-    node_.folder = folder() / "";
-    if (power_fails) node_.disk = std::make_unique<Disk>(folder());
+    node_.directory = directory() / "";
+    if (power_fails) node_.disk = std::make_unique<Disk>(directory());
     tracer_.add(node_);
   }
   ~TracedHost() override {

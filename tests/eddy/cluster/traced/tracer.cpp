@@ -21,8 +21,6 @@
 namespace eddy {
 namespace {
 
-using State = TracedThread::State;
-
 /// How often the tracer checks a thread that does not stop. The first checks of a thread that has
 /// busy-waited before come sooner, as it probably does so again.
 constexpr Time check_interval = 4ms;
@@ -143,7 +141,7 @@ void Tracer::kill(TracedNode& node) {
   std::set<pid_t> pids;
   for (const auto& thread : node.threads) pids.insert(thread->pid);
   for (const pid_t pid : pids) ::kill(pid, SIGKILL);
-  for (const auto& thread : node.threads) set_state(*thread, State::running);
+  for (const auto& thread : node.threads) set_state(*thread, ThreadState::running);
   while (!node.threads.empty())
     if (!take_stop(0) && errno != EINTR) throw_errno("waitpid");
   kills_ = false;
@@ -192,8 +190,8 @@ Tracer::Due Tracer::find_due() const {
 
 void Tracer::run_thread(TracedThread& thread) {
   thread.deadline = thread.short_sleep = Time::max();
-  if (thread.state == State::ready) return resume(thread, Until::next_stop);
-  if (thread.state == State::parked) {
+  if (thread.state == ThreadState::ready) return resume(thread, Until::next_stop);
+  if (thread.state == ThreadState::parked) {
     update_disk(thread);
     return unpark(thread, thread.futex ? -ETIMEDOUT : 0);
   }
@@ -204,7 +202,7 @@ void Tracer::run_thread(TracedThread& thread) {
 void Tracer::wake_soon(TracedNode& node) {
   // A read that has been woken must end now, or it might return what is written next, too.
   for (const auto& thread : node.threads)
-    if (thread->state == State::asleep && thread->stops_after_call)
+    if (thread->state == ThreadState::asleep && thread->stops_after_call)
       while (read_start(thread->syscall_fd).starts_with("running")) sched_yield();
   node.next_wake = std::min(node.next_wake, now_ + node.random.between(Time(0), max_wake));
 }
@@ -213,13 +211,13 @@ void Tracer::wake_soon(TracedNode& node) {
 void Tracer::wake(TracedNode& node) {
   node.next_wake = Time::max();
   const auto is_busy = [](const auto& thread) {
-    return thread->state == State::ready ||
-           (thread->state == State::asleep && is_printing(*thread));
+    return thread->state == ThreadState::ready ||
+           (thread->state == ThreadState::asleep && is_printing(*thread));
   };
   if (std::ranges::none_of(node.threads, is_busy)) node.prints = 0;
   for (std::size_t i = 0; i < node.threads.size(); ++i) {
     TracedThread& thread = *node.threads[i];
-    if (thread.state != State::asleep) continue;
+    if (thread.state != ThreadState::asleep) continue;
     if (!early_stops_.contains(thread.tid) && sleeps(thread)) continue;
     end_sleep(thread);
     settle();
@@ -228,7 +226,7 @@ void Tracer::wake(TracedNode& node) {
 
 /// Returns whether the thread has stopped since it fell asleep.
 bool Tracer::end_sleep(TracedThread& thread) {
-  set_state(thread, State::running);
+  set_state(thread, ThreadState::running);
   const auto stop = early_stops_.extract(thread.tid);
   if (stop) handle_stop(thread, stop.mapped());
   return !stop.empty();
@@ -248,7 +246,7 @@ void Tracer::settle() {
     if (!sleeps(thread)) {
       if (!thread.stops_after_call) check_running(thread);
     } else if (!take_stop(WNOHANG)) {  // it has not just ended
-      set_state(thread, State::asleep);
+      set_state(thread, ThreadState::asleep);
     }
   }
 }
@@ -261,7 +259,7 @@ bool Tracer::take_stop(int options) {
   if (tid <= 0) return false;
   if (status >> 16 == PTRACE_EVENT_EXEC) follow_exec(tid);
   TracedThread* const thread = find_thread(tid);
-  if (thread && (thread->state != State::asleep || !WIFSTOPPED(status)))
+  if (thread && (thread->state != ThreadState::asleep || !WIFSTOPPED(status)))
     handle_stop(*thread, status);
   else if (WIFSTOPPED(status))
     early_stops_[tid] = status;
@@ -356,15 +354,15 @@ void Tracer::add_thread(TracedNode& node, pid_t tid, pid_t pid) {
   TracedThread& thread = *node.threads.back();
   threads_[tid] = &thread;
   // Opened at once, as the numbers of open files decide which node's output is read first.
-  const std::string folder = fmt::format("/proc/{}/task/{}", pid, tid);
-  thread.stat_fd = open((folder + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
-  thread.syscall_fd = open((folder + "/syscall").c_str(), O_RDONLY | O_CLOEXEC);
+  const std::string directory = fmt::format("/proc/{}/task/{}", pid, tid);
+  thread.stat_fd = open((directory + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
+  thread.syscall_fd = open((directory + "/syscall").c_str(), O_RDONLY | O_CLOEXEC);
   end_sleep(thread);
 }
 
-void Tracer::set_state(TracedThread& thread, State state) {
+void Tracer::set_state(TracedThread& thread, ThreadState state) {
   std::erase(running_, &thread);
-  if (state == State::running) running_.push_back(&thread);
+  if (state == ThreadState::running) running_.push_back(&thread);
   thread.state = state;
 }
 
@@ -375,7 +373,7 @@ Time Tracer::clock_of(const TracedNode& node) const {
 
 void Tracer::hold(TracedThread& thread, Time delay) {
   TracedNode& node = thread.node;
-  set_state(thread, State::ready);
+  set_state(thread, ThreadState::ready);
   thread.file_calls = 0;
   thread.deadline = clock_of(node) + delay + node.random.between(Time(0), max_step) +
                     thread.polls * Time(ClockPage::clock_read_ns);
@@ -400,7 +398,7 @@ void Tracer::resume(TracedThread& thread, Until until) {
   clock_of(node);
   node.page->polls = thread.polls;
   thread.stops_after_call = until == Until::end_of_syscall;
-  set_state(thread, State::running);
+  set_state(thread, ThreadState::running);
   let_run(thread);
 }
 
@@ -457,7 +455,7 @@ void Tracer::handle_stop(TracedThread& thread, int status) {
       }
       if (node.other_inputs.contains(thread.pid)) node.other_inputs.insert(child_tid);
       thread.in_vfork = status >> 16 == PTRACE_EVENT_VFORK;
-      set_state(thread, State::ready);
+      set_state(thread, ThreadState::ready);
       add_thread(node, child_tid, is_thread ? thread.pid : child_tid);
       settle();
       return thread.in_vfork ? resume(thread, Until::end_of_syscall) : hold(thread);
@@ -507,13 +505,13 @@ void Tracer::handle_end(TracedThread& thread, int status) {
 /// A thread that is killed with its process ends, although the tracer holds it.
 void Tracer::find_killed(TracedNode& node) {
   for (const auto& thread : node.threads)
-    if ((thread->state == State::parked || thread->state == State::ready) &&
+    if ((thread->state == ThreadState::parked || thread->state == ThreadState::ready) &&
         state_letter(*thread) != 't')
-      set_state(*thread, State::running);
+      set_state(*thread, ThreadState::running);
 }
 
 void Tracer::forget(TracedThread& thread) {
-  set_state(thread, State::ready);
+  set_state(thread, ThreadState::ready);
   close(thread.stat_fd);
   close(thread.syscall_fd);
   std::erase(futex_waiters_, &thread);

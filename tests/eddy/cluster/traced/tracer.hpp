@@ -64,7 +64,7 @@ struct TracedNode {
   bool paused = false;
   std::unique_ptr<Disk> disk = {};  ///< only if its power may fail
   RandomPipe random_pipe = {};
-  std::string folder = {};        ///< in which it runs, with a final slash
+  std::string directory = {};     ///< in which it runs, with a final slash
   std::string outside_file = {};  ///< the last file elsewhere that it wrote to
 
   pid_t pid = -1;   ///< of its program's process
@@ -87,18 +87,18 @@ struct TracedNode {
   bool was_slowed_down = false;  ///< because it printed too much
 };
 
-struct TracedThread {
-  enum class State {
-    running,
-    asleep,  ///< in a system call, until something wakes it
-    parked,  ///< held at the start of a wait that the tracer emulates
-    ready    ///< held until its deadline, when it goes on
-  };
+enum class ThreadState {
+  running,
+  asleep,  ///< in a system call, until something wakes it
+  parked,  ///< held at the start of a wait that the tracer emulates
+  ready    ///< held until its deadline, when it goes on
+};
 
+struct TracedThread {
   TracedNode& node;
   pid_t tid;
   pid_t pid;
-  State state = State::ready;
+  ThreadState state = ThreadState::ready;
   bool stops_after_call = false;  ///< it runs only until its system call ends
   int signal = 0;                 ///< to be delivered when it goes on
   std::uint64_t syscall = 0;      ///< the last one
@@ -149,7 +149,8 @@ class Tracer : public TracedLoop {
   void add(TracedNode& node) { nodes_.push_back(&node); }
   void remove(TracedNode& node) { std::erase(nodes_, &node); }
 
-  /// Like fork(). The child runs in the folder, has the environment for the program, and is traced.
+  /// Like fork(). The child runs in the directory, has the environment for the program, and is
+  /// traced.
   pid_t fork_process(TracedNode& node, const std::string& program);
   /// To be called when the node has new input.
   void offer_input(TracedNode& node);
@@ -199,7 +200,7 @@ class Tracer : public TracedLoop {
   void let_run(TracedThread& thread);
   void hold(TracedThread& thread, Time delay = Time(0));
   void end_short_sleeps(TracedNode& node);
-  void set_state(TracedThread& thread, TracedThread::State state);
+  void set_state(TracedThread& thread, ThreadState state);
   /// What the node's monotonic clock shows.
   Time clock_of(const TracedNode& node) const;
   TracedThread* find_thread(pid_t tid) const;

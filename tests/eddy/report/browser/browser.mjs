@@ -16,8 +16,8 @@ export const noBrowser = !existsSync(chromium_path) ? "no browser at " + chromiu
 const flags = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
   "--disable-background-networking", "--disable-component-update", "--disable-sync"];
 
-/** {page, problems: [text]}: the report of a test's folder, once it is drawn; closed when the test `t` ends. */
-export async function open(t, folder, {width = 1400, height = 900, dark = false, touch = false} = {}) {
+/** {page, problems: [text]}: the report of a test's directory, once it is drawn; closed when the test `t` ends. */
+export async function open(t, directory, {width = 1400, height = 900, dark = false, touch = false} = {}) {
   const profile = mkdtempSync(join(tmpdir(), "report-profile-"));
   const context = await chromium.launchPersistentContext(profile, {
     executablePath: chromium_path, headless: true, args: flags,
@@ -32,7 +32,7 @@ export async function open(t, folder, {width = 1400, height = 900, dark = false,
   page.on("console", (message) => { if (["error", "warning"].includes(message.type())) problems.push(message.text()); });
   page.on("pageerror", (error) => problems.push(String(error.stack)));
   page.on("request", (request) => { if (!/^(file|data|blob):/.test(request.url())) problems.push("request to " + request.url()); });
-  await page.goto(pathToFileURL(join(folder, "report.html")).href);
+  await page.goto(pathToFileURL(join(directory, "report.html")).href);
   await page.waitForFunction(() => document.documentElement.dataset.ready, null, {timeout: 120000});
   assert.equal(await page.evaluate(() => document.documentElement.dataset.ready), "yes", problems.join("\n"));
   await settle(page);
@@ -45,8 +45,8 @@ export async function settle(page) {
 }
 
 /** The messages that the bench recorded, one object each. */
-export function recordedMessages(folder) {
-  const text = gunzipSync(readFileSync(join(folder, "messages.jsonl.gz"))).toString();
+export function recordedMessages(directory) {
+  const text = gunzipSync(readFileSync(join(directory, "messages.jsonl.gz"))).toString();
   return text.split("\n").filter(Boolean).map((line) => JSON.parse(line));
 }
 

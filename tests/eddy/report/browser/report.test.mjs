@@ -1,4 +1,4 @@
-// Opens the reports that scripts/test_report.sh made (REPORTS has a folder for each run) and uses them
+// Opens the reports that scripts/test_report.sh made (REPORTS has a directory for each run) and uses them
 // as a person would.
 
 import assert from "node:assert/strict";

@@ -111,22 +111,22 @@ TEST_CASE("the page refers to no other file, and knows no workload by name") {
     if (name != "echo" && name != "lin-kv") CHECK(!contains(page, name));
 }
 
-TEST_CASE("a report contains the files of its folder") {
-  const RunDirectory folder;
-  CHECK_THROWS_AS(write_report(folder.path), std::runtime_error);
-  folder.add("results.json", R"({"valid": true})");
-  folder.add("history.jsonl", "");
-  write_messages(folder.path, MessageLog(), Time(0));
-  const std::string report = read_file(write_report(folder.path));
+TEST_CASE("a report contains the files of its directory") {
+  const RunDirectory directory;
+  CHECK_THROWS_AS(write_report(directory.path), std::runtime_error);
+  directory.add("results.json", R"({"valid": true})");
+  directory.add("history.jsonl", "");
+  write_messages(directory.path, MessageLog(), Time(0));
+  const std::string report = read_file(write_report(directory.path));
   CHECK(contains(report, "id=\"data-results\""));
   CHECK(contains(report, "id=\"data-messages\""));
   CHECK(contains(report, std::string(report_script)));
   CHECK(!contains(report, "<!--data-->"));
 
-  const fs::path messages = folder.path / "messages.jsonl.gz";
+  const fs::path messages = directory.path / "messages.jsonl.gz";
   fs::resize_file(messages, fs::file_size(messages) - 1);
-  CHECK_THROWS_WITH(write_report(folder.path), ContainsSubstring("is damaged"));
-  CHECK(read_file(folder.path / "report.html") == report);
+  CHECK_THROWS_WITH(write_report(directory.path), ContainsSubstring("is damaged"));
+  CHECK(read_file(directory.path / "report.html") == report);
 }
 
 TEST_CASE("a report leaves long values out, but not those of findings") {
@@ -353,19 +353,19 @@ TEST_CASE("a test without a verdict has a row in a table") {
 }
 
 TEST_CASE("a test of the real Maelstrom is judged and reported") {
-  const RunDirectory folder;
-  folder.add("history.edn", R"(
+  const RunDirectory directory;
+  directory.add("history.edn", R"(
 {:type :invoke, :f :broadcast, :value 3, :time 1000000, :process 0, :index 0}
 {:type :ok, :f :broadcast, :value 3, :time 2000000, :process 0, :index 1}
 {:type :invoke, :f :read, :value nil, :time 3000000, :process 1, :index 2, :final? true}
 {:type :ok, :f :read, :value [3], :time 4000000, :process 1, :index 3, :final? true}
 )");
-  folder.add("jepsen.log", "{:rate 10\n :time-limit 2,\n :concurrency 2\n :nodes [\"n0\"]}");
-  folder.add("results.edn",
-             "{:net {:servers {:msgs-per-op 1.5}, :valid? true}, :workload {:valid? :unknown}, "
-             ":valid? false}");
-  REQUIRE(is_maelstrom_run(folder.path));
-  const MaelstromRun run = read_maelstrom_run(folder.path);
+  directory.add("jepsen.log", "{:rate 10\n :time-limit 2,\n :concurrency 2\n :nodes [\"n0\"]}");
+  directory.add("results.edn",
+                "{:net {:servers {:msgs-per-op 1.5}, :valid? true}, :workload {:valid? :unknown}, "
+                ":valid? false}");
+  REQUIRE(is_maelstrom_run(directory.path));
+  const MaelstromRun run = read_maelstrom_run(directory.path);
   CHECK(run.results["valid"] == true);
   CHECK(run.results["options"]["workload"] == "broadcast");
   CHECK(run.results["options"]["node-count"] == 1);
@@ -374,19 +374,19 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
   CHECK(run.results["rate"] == Json{{"target", 10}, {"achieved", 1}});
   CHECK(run.results["maelstrom"] ==
         Json::parse(R"({"valid": false, "parts": {"net": true, "workload": "unknown"}})"));
-  CHECK(fs::exists(write_report(folder.path)));
+  CHECK(fs::exists(write_report(directory.path)));
 }
 
 TEST_CASE("an index links to the reports below it, with their verdicts") {
-  const RunDirectory folder;
+  const RunDirectory directory;
   for (const auto& [name, valid] : {std::pair("a", "true"), std::pair("b", "false")}) {
-    folder.add(fs::path(name) / "results.json",
-               "{\"valid\": " + std::string(valid) + ", \"why\": \"<!--<script>\"}");
-    write_report(folder.path / name);
+    directory.add(fs::path(name) / "results.json",
+                  "{\"valid\": " + std::string(valid) + ", \"why\": \"<!--<script>\"}");
+    write_report(directory.path / name);
   }
-  fs::create_directory_symlink("b", folder.path / "latest");
-  write_index(folder.path);
-  const std::string index = read_file(folder.path / "index.html");
+  fs::create_directory_symlink("b", directory.path / "latest");
+  write_index(directory.path);
+  const std::string index = read_file(directory.path / "index.html");
   CHECK(contains(index, "\"a/report.html\""));
   CHECK(contains(index, "\"b/report.html\""));
   CHECK(contains(index, "\"invalid\""));

@@ -19,40 +19,40 @@ struct StoreDirectory {
 
 }  // namespace
 
-TEST_CASE("a store has a folder for each test, and a link to the latest") {
-  const StoreDirectory folder;
+TEST_CASE("a store has a directory for each test, and a link to the latest") {
+  const StoreDirectory directory;
   for (int i = 0; i < 2; ++i) {
-    Store store(folder.path, "echo");
-    store.write(store.folder() / "run", std::to_string(i));
+    Store store(directory.path, "echo");
+    store.write(store.directory() / "run", std::to_string(i));
     CHECK(fs::is_directory(store.node_logs()));
   }
-  const fs::path latest = folder.path / "latest";
+  const fs::path latest = directory.path / "latest";
   CHECK(read_file(latest / "run") == "1");
 }
 
 TEST_CASE("a file that cannot be written leaves nothing behind") {
-  const StoreDirectory folder;
-  write_file(folder.path / "a", "text");
-  CHECK(read_file(folder.path / "a") == "text");
-  fs::create_directory(folder.path / "taken");
-  CHECK_THROWS_WITH(write_file(folder.path / "taken", "text"),
-                    "cannot write " + (folder.path / "taken").string() + ": Is a directory");
-  CHECK(std::distance(fs::directory_iterator(folder.path), fs::directory_iterator()) == 2);
-  const fs::path missing = folder.path / "none" / "a";
+  const StoreDirectory directory;
+  write_file(directory.path / "a", "text");
+  CHECK(read_file(directory.path / "a") == "text");
+  fs::create_directory(directory.path / "taken");
+  CHECK_THROWS_WITH(write_file(directory.path / "taken", "text"),
+                    "cannot write " + (directory.path / "taken").string() + ": Is a directory");
+  CHECK(std::distance(fs::directory_iterator(directory.path), fs::directory_iterator()) == 2);
+  const fs::path missing = directory.path / "none" / "a";
   CHECK_THROWS_WITH(write_file(missing, "text"),
                     "cannot write " + missing.string() + ": No such file or directory");
 }
 
 TEST_CASE("a store reports the files that it cannot write, and goes on") {
-  const StoreDirectory folder;
-  Store store(folder.path / "store", "echo");
-  CHECK(!store.write(store.folder() / "none/history.jsonl", ""));
-  CHECK(store.write(store.folder() / "history.jsonl", ""));
+  const StoreDirectory directory;
+  Store store(directory.path / "store", "echo");
+  CHECK(!store.write(store.directory() / "none/history.jsonl", ""));
+  CHECK(store.write(store.directory() / "history.jsonl", ""));
   REQUIRE(store.failures().size() == 1);
   CHECK(contains(store.failures()[0], "history.jsonl: No such file or directory"));
 
-  std::ofstream(folder.path / "file") << "no folder";
-  Store impossible(folder.path / "file", "echo");
+  std::ofstream(directory.path / "file") << "no directory";
+  Store impossible(directory.path / "file", "echo");
   CHECK(contains(impossible.failures().at(0), "Not a directory"));
   CHECK(impossible.node_logs().empty());
 }

@@ -91,7 +91,7 @@ class ScheduledDirector : public Director {
     cluster_ = &cluster;
     workers_ = &workers;
     on_over_ = std::move(on_over);
-    context.scheduler.after(test_.options.time_limit(), [this] { close(); });
+    context.loop.after(test_.options.time_limit(), [this] { close(); });
     plan_operation();
   }
 
@@ -150,7 +150,7 @@ class ScheduledDirector : public Director {
   }
 
   StateHash state() const {
-    StateHash state = mixed(hasher_.state(), context_->scheduler.now());
+    StateHash state = mixed(hasher_.state(), context_->loop.now());
     state = mixed(mixed(mixed(state, begun_), ended_), waits_for_timer_);
     state = mixed(state, next_operation_.value_or(Time(-1)));
     for (const Held& each : held_) state = mixed(mixed(state, each.hash), each.until_timer);
@@ -233,7 +233,7 @@ class ScheduledDirector : public Director {
       if (chosen) inject_fault(*chosen, node);
       if (stopped_.contains(node) || chosen == Deviation::killed) return false;
     }
-    hasher_.add(node, "timer", has_choice_points() ? context_->scheduler.now() : Time(0));
+    hasher_.add(node, "timer", has_choice_points() ? context_->loop.now() : Time(0));
     return true;
   }
 
@@ -249,8 +249,7 @@ class ScheduledDirector : public Director {
   }
 
   void expect_timer(const std::string& node) {
-    if (!sees_timers_)
-      context_->scheduler.after(test_.long_fault, [this, node] { after_timers(node); });
+    if (!sees_timers_) context_->loop.after(test_.long_fault, [this, node] { after_timers(node); });
   }
 
   /// Releases the messages that were waiting for this event.
@@ -290,7 +289,7 @@ class ScheduledDirector : public Director {
                                       links.empty() ? Json() : Json{{"cut", links}});
     };
     context_->network.faults().add_cut(cut);
-    hasher_.add(node, to_string(fault), context_->scheduler.now());
+    hasher_.add(node, to_string(fault), context_->loop.now());
     record();
     end_later(to_string(fault) + ' ' + node, [=, this] {
       context_->network.faults().remove_cut(cut);
@@ -308,7 +307,7 @@ class ScheduledDirector : public Director {
       cluster_->kill(node);
     // Faults may overlap, so each op has all nodes that are stopped from then on.
     const auto record = [this, node, &kind](const std::string& f) {
-      hasher_.add(node, f, context_->scheduler.now());
+      hasher_.add(node, f, context_->loop.now());
       Json nodes = Json::array();
       for (const auto& [stopped, how] : stopped_)
         if (how == &kind) nodes.push_back(stopped);
@@ -340,15 +339,15 @@ class ScheduledDirector : public Director {
     const FaultKind& kind = fault_kind("crash-stop");
     stopped_[node] = &kind;
     cluster_->crash(node);
-    hasher_.add(node, kind.begin_f, context_->scheduler.now());
+    hasher_.add(node, kind.begin_f, context_->loop.now());
     context_->recorder.record_fault(kind.begin_f, Json::array({node}));
   }
 
   void end_later(const std::string& fault, std::function<void()> end) {
     const std::uint64_t number = ++last_fault_;
-    const Time when = context_->scheduler.now() + test_.long_fault;
+    const Time when = context_->loop.now() + test_.long_fault;
     faults_[number] = {fault, when, std::move(end)};
-    context_->scheduler.at(when, [this, number] {
+    context_->loop.at(when, [this, number] {
       if (auto over = faults_.extract(number)) over.mapped().end();
       end_if_over();
     });
@@ -369,8 +368,8 @@ class ScheduledDirector : public Director {
   void plan_operation(Time wait) {
     if (next_operation_) return;
     const Time handling_time = sees_timers_ ? Time(1) : 10ms;  // for the last operation's messages
-    next_operation_ = context_->scheduler.now() + wait + handling_time;
-    context_->scheduler.at(*next_operation_, [this, number = begun_] {
+    next_operation_ = context_->loop.now() + wait + handling_time;
+    context_->loop.at(*next_operation_, [this, number = begun_] {
       next_operation_.reset();
       if (begun_ != number) return plan_operation();  // it has begun early
       if (!workers_->at(test_.script[begun_].thread).free()) return;
@@ -384,10 +383,10 @@ class ScheduledDirector : public Director {
   void begin_operation() {
     const ScriptedOperation& operation = test_.script[begun_++];
     waits_for_timer_ = false;
-    hasher_.add("operations", "begin", context_->scheduler.now());
+    hasher_.add("operations", "begin", context_->loop.now());
     workers_->at(operation.thread).perform(operation.invocation, [this, number = begun_] {
       ++ended_;
-      hasher_.add("operations", fmt::format("end {}", number), context_->scheduler.now());
+      hasher_.add("operations", fmt::format("end {}", number), context_->loop.now());
       if (!waits_for_timer_) plan_operation();
       end_if_over();
     });
@@ -398,7 +397,7 @@ class ScheduledDirector : public Director {
     // An idle node has no event before which it could crash.
     for (const std::string& node : cluster_->ids()) {
       if (!can_crash(node)) continue;
-      hasher_.add(node, "end of the window", context_->scheduler.now());
+      hasher_.add(node, "end of the window", context_->loop.now());
       if (pass_choice_point({Deviation::crashed}, "the end of the window", node)) crash(node);
     }
     closed_ = true;

@@ -1,4 +1,5 @@
-// Programs in other languages, in virtual time. CMake defines PROGRAMS as the folder that has them.
+// Programs in other languages, in virtual time. CMake defines PROGRAMS as the directory that has
+// them.
 
 #include <unistd.h>
 
@@ -19,11 +20,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// A folder for what the compilers write.
-struct Folder {
+/// A directory for what the compilers write.
+struct Directory {
   fs::path path = fs::temp_directory_path() / ("any-program-" + std::to_string(getpid()));
-  Folder() { fs::create_directories(path); }
-  ~Folder() { fs::remove_all(path); }
+  Directory() { fs::create_directories(path); }
+  ~Directory() { fs::remove_all(path); }
 };
 
 /// Whether the shell can run this; else the test says that something is left out.
@@ -39,8 +40,8 @@ bool can_trace() {
   return obstacle.empty();
 }
 
-std::string go_node(const Folder& folder, const std::string& source = "node.go") {
-  return "GOCACHE=" BUILD "/go-cache go build -o " + (folder.path / "node").string() +
+std::string go_node(const Directory& directory, const std::string& source = "node.go") {
+  return "GOCACHE=" BUILD "/go-cache go build -o " + (directory.path / "node").string() +
          " " PROGRAMS "/" + source;
 }
 
@@ -135,37 +136,37 @@ TEST_CASE("a power failure takes what was not synced", "[.slow]") {
 }
 
 TEST_CASE("classic bugs of a node in Go show within 50 seeds", "[.slow]") {
-  const Folder folder;
-  if (can_trace() && succeeds(go_node(folder))) find_bugs(folder.path / "node");
+  const Directory directory;
+  if (can_trace() && succeeds(go_node(directory))) find_bugs(directory.path / "node");
 }
 
 TEST_CASE("a seed gives the same history in every language", "[.slow]") {
   if (!can_trace()) return;
-  const Folder folder;
+  const Directory directory;
   TestOptions python = test_of("broadcast", PROGRAMS "/node.py");
   python.node_arguments = {"none"};
   check_repeats(python);
   TestOptions files = test_of("broadcast", PROGRAMS "/files.py");
   files.node_arguments = {"rename"};
   check_repeats(files);
-  if (succeeds(go_node(folder))) {
-    python.bin = folder.path / "node";
+  if (succeeds(go_node(directory))) {
+    python.bin = directory.path / "node";
     check_repeats(python);
   }
   if (succeeds("node --version")) check_repeats(test_of("echo", PROGRAMS "/echo.js"));
   if (succeeds("ruby --version")) check_repeats(test_of("echo", PROGRAMS "/echo.rb"));
-  if (succeeds("javac -d " + folder.path.string() + " " PROGRAMS "/Echo.java")) {
-    const fs::path script = folder.path / "java";
-    std::ofstream(script) << "#!/bin/sh\nexec java -cp " << folder.path.string() << " Echo\n";
+  if (succeeds("javac -d " + directory.path.string() + " " PROGRAMS "/Echo.java")) {
+    const fs::path script = directory.path / "java";
+    std::ofstream(script) << "#!/bin/sh\nexec java -cp " << directory.path.string() << " Echo\n";
     fs::permissions(script, fs::perms::owner_all);
     check_repeats(test_of("echo", script));
   }
 }
 
 TEST_CASE("the variables of the shell do not decide the run of a Go node", "[.slow]") {
-  const Folder folder;
-  if (!can_trace() || !succeeds(go_node(folder))) return;
-  TestOptions options = test_of("broadcast", folder.path / "node");
+  const Directory directory;
+  if (!can_trace() || !succeeds(go_node(directory))) return;
+  TestOptions options = test_of("broadcast", directory.path / "node");
   options.rate = 200;  // enough to collect garbage
   options.node_arguments = {"none"};
   const std::string first = history_of(options);
@@ -175,9 +176,9 @@ TEST_CASE("the variables of the shell do not decide the run of a Go node", "[.sl
 }
 
 TEST_CASE("a Go node that busy-waits passes, with a note", "[.slow]") {
-  const Folder folder;
-  if (!can_trace() || !succeeds(go_node(folder, "busy.go"))) return;
-  TestOptions options = test_of("echo", folder.path / "node");
+  const Directory directory;
+  if (!can_trace() || !succeeds(go_node(directory, "busy.go"))) return;
+  TestOptions options = test_of("echo", directory.path / "node");
   options.rate = 5;
   options.availability = 1;
   const Results results = run_trial(options).results;
@@ -198,8 +199,8 @@ TEST_CASE("a sweep that passes says if its seeds may not repeat") {
 
 TEST_CASE("replies of nodes with the same data may have different ids") {
   if (!can_trace()) return;
-  const Folder folder;
-  const fs::path node = folder.path / "node.py";
+  const Directory directory;
+  const fs::path node = directory.path / "node.py";
   std::ofstream(node) << R"py(#!/usr/bin/env python3
 import json, os, sys
 msg_id = os.getpid()

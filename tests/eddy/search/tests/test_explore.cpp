@@ -8,7 +8,7 @@
 #include "tests/eddy/search/explore/explorer.hpp"
 
 // CMake defines EDDY_BROKEN_NODE as the path of a node that has a bug of choice, and PROGRAMS as
-// the folder of nodes in other languages.
+// the directory of nodes in other languages.
 
 using namespace eddy;
 

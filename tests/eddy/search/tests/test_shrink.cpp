@@ -1,5 +1,5 @@
 // CMake defines EDDY_BROKEN_NODE as the path of a node that has a bug of choice, and PROGRAMS as
-// the folder of nodes in other languages.
+// the directory of nodes in other languages.
 
 #include <signal.h>
 

@@ -3,7 +3,7 @@
 
     log              appends each value to a log, and syncs it before it replies
     unsynced-log     the same without fsync
-    rename           writes a new file with all values, syncs it, renames it, and syncs the folder
+    rename           writes a new file with all values, syncs it, renames it, and syncs the directory
     unsynced-rename  the same without fsync
     sqlite J S       a table in SQLite, with `PRAGMA journal_mode = J` and `PRAGMA synchronous = S`
 """
@@ -45,9 +45,9 @@ class Renamed:
             file.flush()
             sync(file.fileno())
         os.rename("values.new", "values")
-        folder = os.open(".", os.O_RDONLY)
-        sync(folder)
-        os.close(folder)
+        directory = os.open(".", os.O_RDONLY)
+        sync(directory)
+        os.close(directory)
 
 
 class SQLite:

@@ -8,7 +8,7 @@
 
 namespace glomers {
 
-/// The fields of a `replicate` message that belong to Schedule. Times are in milliseconds.
+/// The fields of a `replicate` message that belong to SendPolicy. Times are in milliseconds.
 struct Status {
   static constexpr const char* type = Batch::type;
 
@@ -42,7 +42,7 @@ struct Status {
 ///
 /// A late reply may mean loss or overload, and retries make overload worse. So all intervals grow
 /// with the round-trip time.
-class Schedule {
+class SendPolicy {
  public:
   struct Peer {
     NodeIndex index;
@@ -58,7 +58,7 @@ class Schedule {
   };
 
   /// Must be constructed when the node is ready.
-  Schedule(Node& node, const Logs& logs, LogId own_log, Time latency_budget);
+  SendPolicy(Node& node, const Logs& logs, LogId own_log, Time latency_budget);
 
   /// Throws RpcError unless the id is that of another node.
   Peer& peer(const std::string& id);

@@ -1,4 +1,4 @@
-#include "glomers/replication/schedule.hpp"
+#include "glomers/replication/send_policy.hpp"
 
 #include <algorithm>
 
@@ -21,7 +21,7 @@ Time from_wire(std::int64_t ms) {
 
 }  // namespace
 
-Schedule::Schedule(Node& node, const Logs& logs, LogId own_log, Time latency_budget)
+SendPolicy::SendPolicy(Node& node, const Logs& logs, LogId own_log, Time latency_budget)
     : node_(node),
       logs_(logs),
       started_at_(node.now()),
@@ -39,13 +39,13 @@ Schedule::Schedule(Node& node, const Logs& logs, LogId own_log, Time latency_bud
   wake_at(node.now());
 }
 
-Schedule::Peer& Schedule::peer(const std::string& id) {
+SendPolicy::Peer& SendPolicy::peer(const std::string& id) {
   for (Peer& peer : peers_)
     if (node_.ids()[peer.index] == id) return peer;
   throw RpcError(ErrorCode::not_supported, "only other nodes may send this message");
 }
 
-void Schedule::add_unsent(const Peer* from) {
+void SendPolicy::add_unsent(const Peer* from) {
   for (Peer& peer : peers_)
     if (&peer != from) peer.link.add_unsent();
   wake_at(node_.now());
@@ -53,8 +53,8 @@ void Schedule::add_unsent(const Peer* from) {
 
 // Receiving. --------------------------------------------------------------------------------------
 
-void Schedule::receive(Peer& peer, const Batch& batch, const Status& status,
-                       const Link::Entries& entries) {
+void SendPolicy::receive(Peer& peer, const Batch& batch, const Status& status,
+                         const Link::Entries& entries) {
   const Time now = node_.now();
   wake_at(now);
   Link& link = peer.link;
@@ -75,7 +75,7 @@ void Schedule::receive(Peer& peer, const Batch& batch, const Status& status,
     peer.deadline = now + timeout();
 }
 
-void Schedule::receive_status(Peer& peer, const Status& status) {
+void SendPolicy::receive_status(Peer& peer, const Status& status) {
   const Time now = node_.now();
   peer.heard_at = now;
   peer.clock = from_wire(status.at);
@@ -90,7 +90,7 @@ void Schedule::receive_status(Peer& peer, const Status& status) {
 
 // Sending. ----------------------------------------------------------------------------------------
 
-void Schedule::wake_at(Time time) {
+void SendPolicy::wake_at(Time time) {
   if (time >= timer_.first) return;
   node_.cancel(timer_);
   timer_ = node_.after(std::max(time - node_.now(), Time(0)), [this] {
@@ -99,7 +99,7 @@ void Schedule::wake_at(Time time) {
   });
 }
 
-void Schedule::send_due() {
+void SendPolicy::send_due() {
   const Time now = node_.now();
   for (Peer& peer : peers_) {
     // Only neighbours get new entries from this node. Others get them elsewhere, or by repair().
@@ -127,7 +127,7 @@ void Schedule::send_due() {
   wake_at(due);
 }
 
-void Schedule::choose_hub() {
+void SendPolicy::choose_hub() {
   NodeIndex hub = 0;
   while (hub < node_.index() && is_suspected(peers_[hub])) ++hub;
   if (std::exchange(hub_, hub) == hub) return;
@@ -144,7 +144,7 @@ void Schedule::choose_hub() {
 
 /// Nodes that cannot reach each other may both reach a third, and a better hub may be back. One
 /// probe at a time keeps the cost of a partition linear in the number of nodes.
-void Schedule::repair() {
+void SendPolicy::repair() {
   const Time now = node_.now();
   Peer* next = nullptr;
   for (Peer& peer : peers_)
@@ -158,13 +158,13 @@ void Schedule::repair() {
     repair_due_ = now + node_.random().between(retry_interval() / 2, retry_interval() * 3 / 2);
 }
 
-void Schedule::probe(Peer& peer) {
+void SendPolicy::probe(Peer& peer) {
   peer.link.probe();
   peer.silent_since = std::min(peer.silent_since, node_.now());
   peer.probed_at = node_.now();
 }
 
-void Schedule::send(Peer& peer) {
+void SendPolicy::send(Peer& peer) {
   const Time now = node_.now();
   const bool had_unacked = peer.link.has_unacked();
   const Batch batch = peer.link.send(logs_);
@@ -187,7 +187,7 @@ void Schedule::send(Peer& peer) {
   node_.send(node_.ids()[peer.index], std::move(body));
 }
 
-Status Schedule::status_for(const Peer& peer) const {
+Status SendPolicy::status_for(const Peer& peer) const {
   const Time now = node_.now();
   Status status;
   status.at = (now - started_at_) / 1ms;
@@ -204,16 +204,16 @@ Status Schedule::status_for(const Peer& peer) const {
 }
 
 /// Whether new entries reach the peer neither from this node nor through its hub.
-bool Schedule::is_unreached(const Peer& peer) const {
+bool SendPolicy::is_unreached(const Peer& peer) const {
   return is_neighbour(peer) ? is_suspected(peer) : is_own_hub() || peer.is_unreached;
 }
 
-bool Schedule::has_entries_to_send() const {
+bool SendPolicy::has_entries_to_send() const {
   return std::ranges::any_of(peers_, &Link::has_entries_to_send, &Peer::link);
 }
 
 /// Whether all nodes but the unreached ones hold what this node holds.
-bool Schedule::is_quiet() const {
+bool SendPolicy::is_quiet() const {
   return std::ranges::all_of(peers_, [this](const Peer& peer) {
     return !is_neighbour(peer) || is_suspected(peer) ||
            (peer.link.is_current() && peer.deadline == never);
@@ -221,14 +221,14 @@ bool Schedule::is_quiet() const {
 }
 
 /// A neighbour is probed at once, and then until it answers.
-Time Schedule::probe_due(const Peer& peer) const {
+Time SendPolicy::probe_due(const Peer& peer) const {
   if (!is_neighbour(peer) || peer.link.state() != State::probe) return never;
   return peer.silent_since == never ? node_.now() : peer.probed_at + probe_interval(peer);
 }
 
 /// Exponential back-off, which delays recovery by a sixteenth of the time that a link was down.
 /// Followers probe non-neighbours less often, because many of them do so.
-Time Schedule::probe_interval(const Peer& peer) const {
+Time SendPolicy::probe_interval(const Peer& peer) const {
   const Time silence = peer.probed_at - std::min(peer.silent_since, peer.probed_at);
   const int factor = is_neighbour(peer) || is_own_hub() ? 1 : 4;
   const Time interval = factor * std::max(silence / 16, min_retry_interval);
@@ -236,7 +236,7 @@ Time Schedule::probe_interval(const Peer& peer) const {
 }
 
 /// Exceeds the maximum only on a network so slow that every peer would be suspected otherwise.
-Time Schedule::retry_interval() const {
+Time SendPolicy::retry_interval() const {
   return std::clamp(rtt_.rto(), min_retry_interval, std::max(max_retry_interval, 2 * rtt_.srtt()));
 }
 
