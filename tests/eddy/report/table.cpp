@@ -121,32 +121,4 @@ void write_table(const fs::path& directory, Json table) {
   write_file(directory / "index.html", page);
 }
 
-void write_index(const fs::path& directory) {
-  constexpr std::size_t max_tests = 200;
-  std::multimap<fs::file_time_type, fs::path, std::greater<>> tests;
-  for (auto entry = fs::recursive_directory_iterator(directory); entry != fs::end(entry); ++entry) {
-    const fs::path file = entry->path();
-    if (file.filename() == "node-logs") entry.disable_recursion_pending();  // may have thousands
-    if (file.filename() == "results.json" && fs::exists(file.parent_path() / "report.html"))
-      tests.emplace(entry->last_write_time(), file);
-  }
-  Json rows = Json::array();
-  for (const auto& [time, file] : tests) {
-    if (rows.size() == max_tests) break;
-    Json results;
-    try {
-      results = read_results(file.parent_path());
-    } catch (const std::runtime_error& error) {
-      results = {{"error", error.what()}, {"why", error.what()}};
-    }
-    const fs::path test = file.parent_path().lexically_relative(directory);
-    rows.push_back(row_of(results));
-    rows.back().update({{"name", results.value("/options/workload"_json_pointer, "")},
-                        {"title", test.generic_string()},
-                        {"options", results.value("again", "")},
-                        {"report", (test / "report.html").generic_string()}});
-  }
-  write_table(directory, {{"title", "Tests"}, {"subtitle", directory.string()}, {"rows", rows}});
-}
-
 }  // namespace eddy

@@ -29,7 +29,4 @@ std::string figures_text(const Json& row);
 /// test's page from the directory.
 void write_table(const std::filesystem::path& directory, Json table);
 
-/// The same for the newest 200 tests below the directory.
-void write_index(const std::filesystem::path& directory);
-
 }  // namespace eddy

@@ -132,8 +132,6 @@ TEST_CASE("a damaged results.json is named") {
       CHECK(eddy.run(command) == 254);
       CHECK(contains(eddy.output(), "store/latest/results.json is damaged"));
     }
-    CHECK(eddy.run("report --index") == 0);
-    CHECK(contains(eddy.text_of("store/index.html"), "results.json is damaged"));
   }
 }
 

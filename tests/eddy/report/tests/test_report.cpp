@@ -377,19 +377,11 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
   CHECK(fs::exists(write_report(directory.path)));
 }
 
-TEST_CASE("an index links to the reports below it, with their verdicts") {
+TEST_CASE("text from a node cannot add tags to a table's page") {
   const RunDirectory directory;
-  for (const auto& [name, valid] : {std::pair("a", "true"), std::pair("b", "false")}) {
-    directory.add(fs::path(name) / "results.json",
-                  "{\"valid\": " + std::string(valid) + ", \"why\": \"<!--<script>\"}");
-    write_report(directory.path / name);
-  }
-  fs::create_directory_symlink("b", directory.path / "latest");
-  write_index(directory.path);
-  const std::string index = read_file(directory.path / "index.html");
-  CHECK(contains(index, "\"a/report.html\""));
-  CHECK(contains(index, "\"b/report.html\""));
-  CHECK(contains(index, "\"invalid\""));
-  CHECK(!contains(index, "latest/report.html"));
-  CHECK(!contains(index, "<!--<script>"));
+  const Json row = row_of({{"valid", false}, {"why", "<!--<script>"}});
+  write_table(directory.path, {{"title", "Tests"}, {"rows", Json::array({row})}});
+  const std::string page = read_file(directory.path / "index.html");
+  CHECK(contains(page, "\"invalid\""));
+  CHECK(!contains(page, "<!--<script>"));
 }
