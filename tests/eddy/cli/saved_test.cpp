@@ -84,9 +84,6 @@ void SavedTest::run(const TestOptions& options, Hooks hooks) {
     messages.observe(event);
     if (next) next(event);
   };
-  hooks.node_log.on_line = [&](const std::string& node, const std::string& line) {
-    messages.add_line(node, line);
-  };
   const auto save = [&] {
     store_.attempt([&] { std::filesystem::create_directories(directory_); });
     store_.write(directory_ / "history.jsonl", to_jsonl(trial_.history));

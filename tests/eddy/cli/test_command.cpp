@@ -142,7 +142,8 @@ int run_once(const TestArguments& arguments) {
   return report(saved, store, false);
 }
 
-/// A line for each kind of failure: "failed      seed 24 and 3 more: lost: n1 never got value 1".
+/// A line for each kind of failure: "failed      seed 24 and 3 more: lost: n1 never received value
+/// 1".
 void print(const std::map<std::uint64_t, SweepResult::Failure>& failed) {
   std::map<std::string, std::vector<std::uint64_t>> seeds;  // by kind
   for (const auto& [seed, failure] : failed) seeds[failure.kind].push_back(seed);

@@ -4,24 +4,24 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <set>
 #include <utility>
 
 #include "tests/eddy/check/faults.hpp"
-#include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cluster/services.hpp"
 
 namespace eddy {
 namespace {
 
-/// The data of a message, without the fields that every message has.
-Json payload_of(Json body) {
+/// Returns the message's body without the fields that every message has.
+Json payload_of(const LoggedMessage& message) {
+  Json body = parse_exactly(message.body);
   if (!body.is_object()) return body;
   for (const char* const name : {"type", "msg_id", "in_reply_to"}) body.erase(name);
   return body;
 }
 
+/// Whether `value` occurs anywhere in `json`.
 bool carries(const Json& json, const Json& value) {
   if (json == value) return true;
   return json.is_structured() && std::any_of(json.begin(), json.end(), [&](const Json& part) {
@@ -29,7 +29,7 @@ bool carries(const Json& json, const Json& value) {
          });
 }
 
-/// Whether a string or the name of a field has the key, but not as a part of a longer number.
+/// Whether a string or field name in `json` contains the key, other than inside a longer number.
 bool mentions_key(const Json& json, const std::string& key) {
   const auto has_key = [&](const std::string& text) {
     const auto is_digit = [&](std::size_t i) {
@@ -45,125 +45,90 @@ bool mentions_key(const Json& json, const std::string& key) {
   return false;
 }
 
-struct Reason {
-  std::string text;                         ///< empty: none
-  std::optional<std::size_t> message = {};  ///< its id
+/// What the messages show about a finding.
+struct Cause {
+  std::string text;                        ///< empty if they show nothing
+  const LoggedMessage* message = nullptr;  ///< the message that the text refers to, if any
 };
 
-/// When the last fault ended that lost messages like this one: " The link came back at 4.000 s".
-std::string end_of_outage(const std::vector<FaultSpan>& faults, const LoggedMessage& message,
-                          Time lost) {
-  std::optional<std::int64_t> back_ns;
+/// Says how the last attempt to send a value failed, and when its link recovered.
+std::string describe_attempts(const std::vector<const LoggedMessage*>& attempts,
+                              const std::vector<FaultSpan>& faults, Time began) {
+  const LoggedMessage& last = *attempts.back();
+  if (last.lost.empty()) return "the message that carried it was still in flight at the end.";
+  const std::int64_t lost_ns = (last.lost[0] - began).count();
+  std::string text =
+      attempts.size() == 1
+          ? fmt::format("the message that carried it was lost at {}.", in_seconds(lost_ns))
+          : fmt::format("it was sent {} times between {} and {}, and lost each time.",
+                        attempts.size(), in_seconds((attempts[0]->sent - began).count()),
+                        in_seconds(lost_ns));
+  std::int64_t recovered_ns = 0;
   for (const FaultSpan& fault : faults) {
-    if (!fault.overlaps(lost.count(), lost.count()) || !fault.has_ended()) continue;
+    if (!fault.overlaps(lost_ns, lost_ns) || !fault.has_ended()) continue;
     const Json* const cut = find_ptr(fault.value, "cut");
-    const bool is_cut = cut && cut->get<Cut>().contains({message.src, message.dest});
-    if (is_cut || (fault.kind->has(FaultKind::stops) && !fault.effect_on(message.dest).empty()))
-      back_ns = std::max(back_ns.value_or(0), fault.ended_ns);
+    const bool is_cut = cut && cut->get<Cut>().contains({last.src, last.dest});
+    if (is_cut || (fault.kind->has(FaultKind::stops) && !fault.effect_on(last.dest).empty()))
+      recovered_ns = std::max(recovered_ns, fault.ended_ns);
   }
-  if (!back_ns) return "";
-  return fmt::format(" The link came back at {}, and no node sent it again.", in_seconds(*back_ns));
+  if (recovered_ns == 0) return text;
+  return fmt::format("{} The link came back at {}, and no node sent it again.", text,
+                     in_seconds(recovered_ns));
 }
 
-/// Why a node lacks a value that was written; none if all nodes have it.
-Reason explain_missing_value(const MessageLog& log, const History& history, Time began,
-                             const Json& value, const std::vector<std::string>& nodes) {
+/// Explains why one of `nodes` lacks a value that was written.
+Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& value,
+                         const Words& nodes) {
   const std::string text = json_text(value);
-  std::map<std::string, Time> had;  // when a node last sent or received it
+  std::map<std::string, Time> last_seen;  // when each node last sent or received the value
   std::map<std::string, std::vector<const LoggedMessage*>> sent_to;
   for (const LoggedMessage& message : log.messages()) {
-    if (message.body.find(text) == std::string::npos) continue;  // much faster than parsing
-    // From a node that has never received the value, the same number means something else.
+    if (!contains(message.body, text)) continue;  // much faster than parsing
+    // If the sender never received the value, the same number means something else.
     const bool is_server = message.traffic == Traffic::Kind::server;
-    if (is_server && !had.contains(message.src)) continue;
-    if (!carries(payload_of(parse_exactly(message.body)), value)) continue;
-    had[message.src] = std::max(had[message.src], message.sent);
-    for (const Time time : message.received) had[message.dest] = std::max(had[message.dest], time);
+    if (is_server && !last_seen.contains(message.src)) continue;
+    if (!carries(payload_of(message), value)) continue;
+    last_seen[message.src] = std::max(last_seen[message.src], message.sent);
+    for (const Time time : message.received)
+      last_seen[message.dest] = std::max(last_seen[message.dest], time);
     if (is_server) sent_to[message.dest].push_back(&message);
   }
 
-  const std::vector<FaultSpan> faults = fault_spans(history);
-  std::map<int, Reason> reasons;  // the most telling first, and of these the first node's
+  const std::vector<FaultSpan> faults = fault_spans(trial.history);
+  Cause fallback;  // used unless a crash or a lost message explains the loss
   for (const std::string& node : nodes) {
-    if (had.contains(node)) {
-      for (const FaultSpan& fault : faults) {
-        if (fault.effect_on(node).empty() || Time(fault.began_ns) <= had[node] - began) continue;
-        const std::string when = in_seconds(fault.began_ns);
-        const bool lost_files =
-            fault.kind->has(FaultKind::loses_unsynced) && !fault.value[node].empty();
-        if (fault.kind->has(FaultKind::kills) && !lost_files)
-          reasons.emplace(0, Reason{fmt::format("{} lost value {} when it was killed at {}.", node,
-                                                text, when)});
-        if (lost_files)
-          reasons.emplace(
-              0, Reason{fmt::format("{} lost value {} in a power failure at {}. "
-                                    "It had not synced {}.",
-                                    node, text, when, joined<Words>(fault.value[node], " "))});
-      }
-      continue;
+    bool is_gone = false;
+    for (const FaultSpan& fault : faults) {
+      if (!fault.kind->has(FaultKind::kills) || fault.effect_on(node).empty()) continue;
+      is_gone |= fault.kind->has(FaultKind::permanent);
+      if (!last_seen.contains(node) || trial.began + Time(fault.began_ns) <= last_seen[node])
+        continue;
+      const std::string when = in_seconds(fault.began_ns);
+      if (fault.kind->has(FaultKind::loses_unsynced) && !fault.value[node].empty())
+        return {fmt::format("{} lost value {} in a power failure at {}. It had not synced {}.",
+                            node, text, when, joined<Words>(fault.value[node], " "))};
+      return {fmt::format("{} lost value {} when it was killed at {}.", node, text, when)};
     }
-    const auto has_crashed = [&](const FaultSpan& fault) {
-      return fault.kind->has(FaultKind::permanent) && !fault.effect_on(node).empty();
-    };
-    if (std::ranges::any_of(faults, has_crashed)) continue;
-    const std::string never = fmt::format("{} never got value {}", node, text);
+    if (is_gone || last_seen.contains(node)) continue;
+
+    const std::string prefix = fmt::format("{} never received value {}: ", node, text);
     const std::vector<const LoggedMessage*>& attempts = sent_to[node];
-    if (attempts.empty()) {
-      reasons.emplace(2, Reason{never + ": no node sent it."});
-      continue;
+    if (!attempts.empty()) {
+      const Cause cause = {prefix + describe_attempts(attempts, faults, trial.began),
+                           attempts.back()};
+      if (!cause.message->lost.empty()) return cause;
+      if (!fallback.message) fallback = cause;
     }
-    const LoggedMessage& message = *attempts.back();
-    const auto id = static_cast<std::size_t>(&message - log.messages().data());
-    if (message.lost.empty()) {
-      reasons.emplace(1, Reason{never + ": the message with it was on its way at the end.", id});
-      continue;
-    }
-    const Time lost = message.lost[0] - began;
-    const std::string what =
-        attempts.size() == 1
-            ? fmt::format("the message with it was lost at {}.", in_seconds(lost.count()))
-            : fmt::format("it was sent {} times from {} on, and lost each time, last at {}.",
-                          attempts.size(), in_seconds((attempts[0]->sent - began).count()),
-                          in_seconds(lost.count()));
-    reasons.emplace(0, Reason{never + ": " + what + end_of_outage(faults, message, lost), id});
+    if (fallback.text.empty()) fallback.text = prefix + "no node sent it.";
   }
-  return reasons.empty() ? Reason() : reasons.begin()->second;
+  return fallback;
 }
 
-/// Why a final read of a counter is too low: the messages with the missing adds were lost. Empty if
-/// no field of the lost messages sums to what is missing.
-std::string explain_low_counter(const MessageLog& log, Time began, const Explanation& read) {
-  const std::string& node = read.nodes.front();
-  const auto figure = [&](const char* name) { return read.values[name].get<std::int64_t>(); };
-  std::map<std::string, std::int64_t> sums;  // by field
-  std::optional<Time> first_lost;
-  for (const LoggedMessage& message : log.messages()) {
-    if (message.traffic != Traffic::Kind::server || message.lost.empty() ||
-        !message.received.empty())
-      continue;
-    if (message.dest != node) continue;
-    if (!first_lost) first_lost = message.lost[0] - began;
-    const Json payload = payload_of(parse_exactly(message.body));
-    for (const auto& [name, number] : payload.items())
-      if (is_int64(number)) sums[name] += number.get<std::int64_t>();
-  }
-  for (const auto& [name, sum] : sums) {
-    const std::int64_t with_lost = figure("value") + sum;
-    if (sum > 0 && figure("least") <= with_lost && with_lost <= figure("greatest"))
-      return fmt::format(
-          "{} never got adds that sum to {}: the messages with them were lost, the first at {}, "
-          "and not sent again.",
-          node, sum, in_seconds(first_lost->count()));
-  }
-  return "";
-}
-
-/// Finds a key of which seq-kv last gave the node an older value than it had, before the node's
-/// read ended.
-Reason explain_stale_state(const MessageLog& log, Time began, const Op& read) {
+/// Finds a key for which the last reply of seq-kv to the reader's node was stale.
+Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
   std::map<std::pair<std::string, Json>, Json> requests;  // by sender and msg_id
   std::map<Json, Json> newest;                            // by key
-  std::map<Json, Reason> stale;                           // by key
+  std::map<Json, Cause> stale;                            // by key
   for (const LoggedMessage& message : log.messages()) {
     if (message.sent - began > Time(read.time_ns)) break;
     if (message.src != "seq-kv" && message.dest != "seq-kv") continue;
@@ -184,18 +149,17 @@ Reason explain_stale_state(const MessageLog& log, Time began, const Op& read) {
       continue;
     stale.erase(key);
     if (body["value"] == newest[key]) continue;
-    stale[key] = {fmt::format("seq-kv gave {} an old state: {} for key {}, which had the value {}. "
-                              "It may do so until the node has changed something there: write a "
-                              "new value to any key first.",
+    stale[key] = {fmt::format("seq-kv gave {} a stale read: {} for key {}, whose value was {}. To "
+                              "read the latest state, first write a new value to any key.",
                               read.node, is_missing ? "no value" : quote(body["value"]), quote(key),
                               quote(newest[key])),
-                  static_cast<std::size_t>(&message - log.messages().data())};
+                  &message};
   }
-  return stale.empty() ? Reason() : stale.begin()->second;
+  return stale.empty() ? Cause() : stale.begin()->second;
 }
 
-/// Where a message of kafka was when a poll skipped it.
-Reason explain_skip(const MessageLog& log, const Trial& trial, const Explanation& skip) {
+/// Describes where a kafka message was when a poll skipped it.
+Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation& skip) {
   const Json& key = skip.values["key"];
   const Json& value = skip.values["skipped"];
   const std::vector<OpPair> ops = completed_ops(trial.history);
@@ -213,13 +177,13 @@ Reason explain_skip(const MessageLog& log, const Trial& trial, const Explanation
   const std::string& origin = send->invocation.node;
   const std::string& reader = poll->invocation.node;
   const Time acknowledged(send->completion.time_ns);
-  Reason reason = {fmt::format(" {} received message {} {} the poll, and {}.", origin, quote(value),
-                               when(Time(send->invocation.time_ns)),
-                               send->completion.type == OpType::ok
-                                   ? fmt::format("acknowledged it {} the poll", when(acknowledged))
-                                   : "never acknowledged it")};
-  // The first message to the reader's node that has both, or else the last write to a service.
-  const LoggedMessage* carrier = nullptr;
+  Cause cause = {fmt::format(" {} received message {} {} the poll, and {}.", origin, quote(value),
+                             when(Time(send->invocation.time_ns)),
+                             send->completion.type == OpType::ok
+                                 ? fmt::format("acknowledged it {} the poll", when(acknowledged))
+                                 : "never acknowledged it")};
+  // Find the first message that took the key and value to the reader's node, or else the last one
+  // that took them to a service.
   for (const LoggedMessage& message : log.messages()) {
     const Time sent = message.sent - trial.began;
     const bool is_stored =
@@ -229,76 +193,20 @@ Reason explain_skip(const MessageLog& log, const Trial& trial, const Explanation
     if (message.traffic != Traffic::Kind::server || sent < Time(send->invocation.time_ns) ||
         !(is_stored || is_passed_on) || !contains(message.body, json_text(value)))
       continue;
-    const Json payload = payload_of(parse_exactly(message.body));
+    const Json payload = payload_of(message);
     if (!carries(payload, value) || !mentions_key(payload, key.get<std::string>())) continue;
-    carrier = &message;
+    cause.message = &message;
     if (is_passed_on) break;
   }
-  if (!carrier) return reason;
+  if (!cause.message) return cause;
+  const LoggedMessage& carrier = *cause.message;
   const std::string fate =
-      carrier->received.empty()
+      carrier.received.empty()
           ? "never arrived"
-          : fmt::format("arrived {} the poll", when(carrier->received[0] - trial.began));
-  reason.text += fmt::format(" A message with that key and value {}: {} -> {} {}", fate,
-                             carrier->src, carrier->dest, abbreviate(carrier->body));
-  reason.message = static_cast<std::size_t>(carrier - log.messages().data());
-  return reason;
-}
-
-/// Which message a node sends again and again. Empty if there is none, or if nodes send few
-/// messages.
-std::string note_on_repeats(const TestOptions& options, const MessageLog& log,
-                            double messages_per_operation) {
-  constexpr int max_messages = 20'000;  // later ones are similar
-  constexpr double short_ms = 10;       // heartbeats have longer pauses
-  if (messages_per_operation < 100) return "";
-  std::map<Json, Time> last_sent;      // by everything but the msg_id
-  std::map<std::string, int> repeats;  // by "`merge` from n0 to n1"
-  int count = 0;
-  for (const LoggedMessage& message : log.messages()) {
-    if (message.traffic != Traffic::Kind::server) continue;
-    if (count == max_messages) break;
-    ++count;
-    Json body = parse_exactly(message.body);
-    if (!body.is_object() || body.contains("in_reply_to")) continue;
-    const double round_trip_ms = body.erase("msg_id") > 0 ? 2 * options.latency_ms : 0;
-    const auto [last, is_new] =
-        last_sent.emplace(Json{message.src, message.dest, body}, message.sent);
-    const Time gap = message.sent - std::exchange(last->second, message.sent);
-    // A node may poll a service once per round trip.
-    const double min_gap_ms =
-        contains(service_names, message.dest) ? round_trip_ms : std::max(short_ms, round_trip_ms);
-    if (!is_new && glomers::to_ms(gap) < min_gap_ms)
-      ++repeats[fmt::format("`{}` from {} to {}", abbreviate(std::string(type_of(body))),
-                            message.src, message.dest)];
-  }
-  const auto most = std::ranges::max_element(
-      repeats, [](const auto& a, const auto& b) { return a.second < b.second; });
-  if (most == repeats.end() || most->second < 100) return "";
-  return fmt::format(
-      "{} of the first {} messages between nodes and services repeat {} too soon. Wait for the "
-      "reply before you try again, and pass nothing on twice",
-      most->second, count, most->first);
-}
-
-/// Finds a thread that an exception ended, while its node went on. Python and Java say so in the
-/// same words, but Python names the error only after its trace.
-std::optional<Explanation> dead_thread(const MessageLog& log) {
-  const std::string words = "Exception in thread ";
-  std::string node;
-  std::string error;
-  for (const LoggedLine& line : log.lines()) {
-    if (node.empty() && line.text.starts_with(words)) {
-      node = line.node;
-      error = line.text.substr(words.size());
-    } else if (line.node == node && error.ends_with(':') && !line.text.empty() &&
-               line.text[0] != ' ' && !line.text.starts_with("Traceback")) {
-      error = line.text;
-    }
-  }
-  if (node.empty()) return std::nullopt;
-  const std::string text = fmt::format("an exception ended a thread of {}: {}.", node, error);
-  return Explanation{{"dead-thread", text, {}, {node}}, cause_part};
+          : fmt::format("arrived {} the poll", when(carrier.received[0] - trial.began));
+  cause.text += fmt::format(" A message with that key and value {}: {} -> {} {}", fate, carrier.src,
+                            carrier.dest, abbreviate(carrier.body));
+  return cause;
 }
 
 /// Whether a test may have failed because nodes share nothing.
@@ -312,217 +220,98 @@ bool nodes_share_nothing(const Trial& trial) {
          first.kind != mismatched_reply;
 }
 
-// Requests without a reply. -----------------------------------------------------------------------
-
-/// What a node did from a client's request until the client gave up.
-struct Wait {
-  std::string type;              ///< of the request; empty if the node did not receive it
-  std::string own_request;       ///< the first of the node's own that had no reply, in a sentence
-  bool was_disturbed = false;    ///< whether a fault may be the reason
-  std::vector<std::string> log;  ///< what it wrote to standard error
-
-  /// How clearly it shows what is wrong with the node.
-  int rank() const { return type.empty() ? 0 : 1 + 2 * !was_disturbed + !log.empty(); }
-};
-
-/// Describes a node's request that had no reply.
-std::string describe(const LoggedMessage& request, Time began) {
-  const std::string type = abbreviate(std::string(type_of(parse_exactly(request.body))));
-  if (!request.lost.empty())
-    return fmt::format(" The `{}` of {} to {} was lost at {}.", type, request.src, request.dest,
-                       in_seconds((request.lost[0] - began).count()));
-  return fmt::format(" Nor did {} reply to `{}` from {}.", request.dest, type,
-                     request.src == request.dest ? "itself" : request.src);
-}
-
-Wait follow(const MessageLog& messages, Time began, const Op& begin, const Op& end) {
-  const std::string& node = begin.node;
-  const Time first = began + Time(begin.time_ns);
-  const Time last = began + Time(end.time_ns);
-  Time received = last;
-  Wait wait;
-  std::map<std::pair<Json, Json>, const LoggedMessage*> open;  // the node's own requests
-  for (const LoggedMessage& message : messages.messages()) {
-    if (message.sent > last) break;
-    if (message.sent < first) continue;
-    const std::string& src = message.src;
-    const std::string& dest = message.dest;
-    if (src != node && dest != node) continue;
-    const Json body = parse_exactly(message.body);
-    if (src == begin.client && dest == node && !message.received.empty()) {
-      wait.type = type_of(body);
-      received = message.received[0];
-    }
-    if (message.traffic != Traffic::Kind::server) continue;
-    wait.was_disturbed |= !message.lost.empty();
-    const Json* const in_reply_to = find_ptr(body, "in_reply_to");
-    const Json* const id = find_ptr(body, "msg_id");
-    if (in_reply_to && !message.received.empty()) open.erase({src, *in_reply_to});
-    // One that was sent late may get its reply after this.
-    if (!in_reply_to && id && src == node && message.sent < first + (last - first) / 2)
-      open.emplace(std::pair(dest, *id), &message);
-  }
-  const auto first_open = std::ranges::min_element(
-      open, [](const auto& a, const auto& b) { return a.second->sent < b.second->sent; });
-  if (first_open != open.end()) wait.own_request = describe(*first_open->second, began);
-  for (const LoggedLine& line : messages.lines())
-    if (line.node == node && received <= line.time && line.time <= last)
-      wait.log.push_back(line.text);
-  return wait;
-}
-
-/// Whether a fault that loses no message may have kept others from replying to the node.
-bool was_disturbed(const std::vector<FaultSpan>& faults, const Op& begin, const Op& end) {
-  return std::ranges::any_of(faults, [&](const FaultSpan& fault) {
-    return !fault.kind->has(FaultKind::only_loses) && fault.overlaps(begin.time_ns, end.time_ns);
-  });
-}
-
-/// Whether something kept the node from replying: it was dead or paused, or it had been silenced.
-bool was_prevented(const Trial& trial, const std::vector<FaultSpan>& faults, const Op& begin,
-                   const Op& end) {
-  const auto stopped_by = [&](const FaultSpan& fault) {
-    return fault.kind->has(FaultKind::stops) && fault.overlaps(begin.time_ns, end.time_ns) &&
-           !fault.effect_on(begin.node).empty();
-  };
-  const auto silenced_by = [&](const Silenced& each) {
-    return each.node == begin.node && each.time - trial.began < Time(end.time_ns);
-  };
-  return std::ranges::any_of(faults, stopped_by) ||
-         std::ranges::any_of(trial.violations.silenced, silenced_by);
-}
-
-/// The requests of one kind to which nodes could have replied.
-struct Requests {
-  std::map<std::string, std::size_t> all;  ///< by node
-  std::size_t unanswered = 0;
-  std::set<std::string> nodes;  ///< that did not reply to all of them
-
-  /// How many of them these nodes received.
-  std::size_t received() const {
-    std::size_t sum = 0;
-    for (const std::string& node : nodes) sum += all.at(node);
-    return sum;
-  }
-};
-
-std::string describe(const Requests& requests, const std::string& f, const Wait& wait) {
-  const std::string nodes = joined(requests.nodes, ", ");
-  const std::size_t received = requests.received();
-  const std::size_t replied = received - requests.unanswered;
-  if (received == 1 || wait.type != f)
-    return fmt::format("{} received `{}` and did not reply in time", nodes, wait.type);
-  return fmt::format("{} received {} `{}` requests and replied to {} in time", nodes, received, f,
-                     replied == 0 ? "none" : std::to_string(replied));
-}
-
-/// If nodes received requests, were neither dead nor paused, and did not reply in time, adds that
-/// to the trial's explanations, or to the notes of a valid test: "n1 received 5 `add` requests and
-/// replied to none in time." The text also names the reply that the node itself was waiting for,
-/// and quotes its standard error.
-void add_unanswered(const MessageLog& messages, Trial& trial) {
-  constexpr int max_followed = 5;
+/// Reports operations that timed out although no fault was active: as an explanation, or as a note
+/// if the test passed.
+void add_timeouts(const MessageLog& log, Trial& trial) {
   const std::vector<FaultSpan> faults = fault_spans(trial.history);
-  std::map<std::string, Requests> by_f;
-  const Op* found = nullptr;  // the request whose wait shows most
-  Wait wait;
-  int followed = 0;
-  for (const auto& [begin, end] : completed_ops(trial.history)) {
-    if (was_prevented(trial, faults, begin, end)) continue;
-    Requests& requests = by_f[end.f];
-    ++requests.all[end.node];
-    if (end.error != "net-timeout") continue;
-    ++requests.unanswered;
-    requests.nodes.insert(end.node);
-    if (++followed > max_followed) continue;
-    Wait each = follow(messages, trial.began, begin, end);
-    each.was_disturbed |= was_disturbed(faults, begin, end);
-    if (each.rank() > wait.rank()) {
-      wait = each;
-      found = &begin;
-    }
-  }
-  if (!found) return;
+  const auto was_dropped = [](const LoggedMessage& message) {
+    return message.traffic == Traffic::Kind::server && !message.lost.empty();
+  };
+  // An explored schedule can drop messages without a fault in the history.
+  if (faults.empty() && std::ranges::any_of(log.messages(), was_dropped)) return;
 
-  const Requests& requests = by_f[found->f];
-  std::string text = describe(requests, found->f, wait) + '.' + wait.own_request;
-  if (!faults.empty() && !wait.was_disturbed) text += " No fault was involved.";
-  if (!wait.log.empty())
-    text += fmt::format(" {} wrote to stderr: {}", found->node, wait.log.front());
-  if (wait.log.size() > 1) text += " ... " + wait.log.back();
-  if (trial.results.passed()) {  // many good programs wait until a partition ends
-    if (!wait.was_disturbed) trial.results.notes.push_back(text);
+  std::map<std::string, std::size_t> totals;  // by operation type
+  std::vector<const Op*> timeouts;            // invocations, all of the same type
+  std::set<std::string> nodes;
+  for (const OpPair& op : completed_ops(trial.history)) {
+    const Op& invocation = op.invocation;
+    const auto overlaps = [&](const FaultSpan& fault) {
+      return fault.overlaps(invocation.time_ns, op.completion.time_ns);
+    };
+    const auto was_ignored = [&](const Silenced& each) {
+      return each.node == invocation.node && each.time - trial.began < Time(op.completion.time_ns);
+    };
+    if (std::ranges::any_of(faults, overlaps) ||
+        std::ranges::any_of(trial.violations.silenced, was_ignored))
+      continue;
+    ++totals[invocation.f];
+    if (op.completion.error != "net-timeout") continue;
+    if (!timeouts.empty() && timeouts.front()->f != invocation.f) continue;
+    timeouts.push_back(&invocation);
+    nodes.insert(invocation.node);
+  }
+  if (timeouts.empty()) return;
+
+  const Op& first = *timeouts.front();
+  const std::string text =
+      fmt::format("{} of {} `{}` operations timed out while no fault was active; see the log of {}",
+                  timeouts.size(), totals[first.f], first.f, joined(nodes, ", "));
+  if (trial.results.passed()) {
+    trial.results.notes.push_back(text);
     return;
   }
-
-  // Much else may follow from it, unless a fault explains it or nearly all requests got a reply.
+  // Frequent timeouts probably caused the other findings, so they are listed first.
   std::vector<Explanation>& explanations = trial.results.explanations;
-  const bool comes_first = !wait.was_disturbed && 10 * requests.unanswered >= requests.received();
-  explanations.insert(comes_first ? explanations.begin() : explanations.end(),
-                      {{"unanswered", text, {found->index}, {found->node}}, cause_part});
-  for (Explanation& each : explanations)
-    if (each.kind == "stats" && !wait.was_disturbed) each.circumstances = "";
+  const bool are_frequent = 10 * timeouts.size() >= totals[first.f];
+  explanations.insert(are_frequent ? explanations.begin() : explanations.end(),
+                      {{"unanswered", text + '.', {first.index}, {first.node}}, cause_part});
 }
 
 }  // namespace
 
-void add_causes(const MessageLog& messages, Trial& trial) {
-  const TestOptions& options = trial.options;
-  Results& results = trial.results;
-  const double per_operation = trial.traffic.messages_per_operation();
-  const std::string note = note_on_repeats(options, messages, per_operation);
-  if (!note.empty()) results.notes.push_back(note);
-  if (nodes_share_nothing(trial))
-    results.explanations.insert(
-        results.explanations.begin(),
-        {{"alone",
-          "nodes sent nothing to each other or to services, so each has only its own data.",
-          {},
-          node_ids(options)},
-         cause_part});
-  add_unanswered(messages, trial);
-  if (const auto dead = dead_thread(messages)) {
-    if (results.passed())
-      results.notes.push_back(dead->text);
-    else
-      results.explanations.insert(results.explanations.begin(), *dead);
+void add_causes(const MessageLog& log, Trial& trial) {
+  std::vector<Explanation>& explanations = trial.results.explanations;
+  const Words all_nodes = node_ids(trial.options);
+  if (nodes_share_nothing(trial)) {
+    const char* const text =
+        "nodes sent nothing to each other or to services, so each has only its own data.";
+    explanations.insert(explanations.begin(), {{"alone", text, {}, all_nodes}, cause_part});
   }
-  // What a silenced node sent is not in the log.
+  add_timeouts(log, trial);
+
+  // The other causes need every message, and the log has none from a silenced node.
   const auto is_silenced = [](const Explanation& each) { return each.kind == "silenced"; };
-  if (!messages.is_complete() || std::ranges::any_of(results.explanations, is_silenced)) return;
-  for (Explanation& explanation : results.explanations) {
+  if (!log.is_complete() || std::ranges::any_of(explanations, is_silenced)) return;
+  for (Explanation& explanation : explanations) {
     const Json& values = explanation.values;
-    Reason reason;
-    if (explanation.kind == "final-read" && values.contains("least")) {
-      reason.text = explain_low_counter(messages, trial.began, explanation);
-      if (reason.text.empty() && values["value"] < values["least"] &&
-          !explanation.operations.empty())
-        reason = explain_stale_state(messages, trial.began,
-                                     *find_op(trial.history, explanation.operations.front()));
+    Cause cause;
+    if (explanation.kind == "final-read" && values.contains("least") &&
+        values["value"] < values["least"] && !explanation.operations.empty()) {
+      const Op& read = *find_op(trial.history, explanation.operations.front());
+      cause = explain_stale_read(log, trial.began, read);
     } else if (explanation.kind == "lost" && values.contains("value")) {
-      for (const Words& nodes : {explanation.nodes, node_ids(options)})
-        if (reason.text.empty())
-          reason =
-              explain_missing_value(messages, trial.history, trial.began, values["value"], nodes);
+      cause = explain_lost_value(log, trial, values["value"], explanation.nodes);
+      if (cause.text.empty()) cause = explain_lost_value(log, trial, values["value"], all_nodes);
     } else if (explanation.kind.ends_with("poll-skip")) {
-      reason = explain_skip(messages, trial, explanation);
-      explanation.text += std::exchange(reason.text, "");
+      cause = explain_skip(log, trial, explanation);
+      explanation.text += std::exchange(cause.text, "");  // context, not necessarily the cause
     }
-    explanation.cause = reason.text;
-    explanation.message = reason.message;
+    explanation.cause = cause.text;
+    if (cause.message)
+      explanation.message = static_cast<std::size_t>(cause.message - log.messages().data());
   }
 }
 
-void add_last_message(const MessageLog& messages, Results& results) {
+void add_last_message(const MessageLog& log, Results& results) {
   static const std::set<std::string> deaths = {"exited", "killed", "closed-output", "computes"};
   if (!deaths.contains(results.failure) && !results.failure.starts_with("broke: ")) return;
   Explanation& failure = results.explanations.front();
   const LoggedMessage* last = nullptr;
-  for (const LoggedMessage& message : messages.messages())
+  for (const LoggedMessage& message : log.messages())
     if (message.dest == failure.nodes.front() && !message.received.empty() &&
         (!last || message.received.back() >= last->received.back()))
       last = &message;
-  if (!last || last->src == "c0" || messages.left_out() > 0) return;  // c0 sends `init`
+  if (!last || last->src == "c0" || log.left_out() > 0) return;  // c0 sends `init`
   results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                                abbreviate(last->body));
   failure.text = results.error;

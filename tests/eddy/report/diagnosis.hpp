@@ -8,17 +8,13 @@
 
 namespace eddy {
 
-/// Adds to a trial's results what only its messages show:
-/// - to each explanation of a lost value, or of a counter that is too low, a "cause": "n1 never got
-///   value 1: the message with it was lost at 0.880 s.";
-/// - where a message was when a poll skipped it;
-/// - that nodes sent each other nothing, or that an exception ended a thread of one;
-/// - to which requests nodes did not reply;
-/// - to the notes, which message a node repeats too soon.
-void add_causes(const MessageLog& messages, Trial& trial);
+/// Adds to a trial's results what only its messages can show: why a value was lost, that seq-kv
+/// returned a stale value, where a message was when a poll skipped it, that the nodes never
+/// communicated, and which operations timed out without a fault. Never changes the verdict.
+void add_causes(const MessageLog& log, Trial& trial);
 
-/// If a node has died, adds the last message that it received to the error.
-void add_last_message(const MessageLog& messages, Results& results);
+/// If a node died, appends the last message that it received to the error.
+void add_last_message(const MessageLog& log, Results& results);
 
 /// What happened in a test, a line for each event, in the order of time.
 struct Timeline {

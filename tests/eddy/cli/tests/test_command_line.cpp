@@ -290,7 +290,7 @@ TEST_CASE("each naive node fails as the README of its challenge shows", "[.slow]
        {Naive{"unique_ids", "-w unique-ids --node-count 3", "duplicated",
               "-w unique-ids --node-count 1"},
         Naive{"broadcast", "-w broadcast --nemesis partition", "lost", "-w broadcast"},
-        Naive{"g_counter", "-w g-counter --node-count 3 --rate 20", "seq-kv gave n0 an old state",
+        Naive{"g_counter", "-w g-counter --node-count 3 --rate 20", "seq-kv gave n0 a stale read",
               "-w g-counter --node-count 1 --concurrency 1 --rate 20"},
         Naive{"kafka_log", "-w kafka --node-count 2 --rate 100 --latency 50",
               "inconsistent-offsets", "-w kafka --node-count 1 --rate 50"},

@@ -2,7 +2,6 @@
 
 #include <filesystem>
 #include <fstream>
-#include <tuple>
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
@@ -141,7 +140,7 @@ TEST_CASE("a report leaves long values out, but not those of findings") {
 
 TEST_CASE("the messages tell why a node lacks a value") {
   using Causes = std::vector<std::string>;
-  const Causes never_sent = {"", "n1 never got value 8: no node sent it."};
+  const Causes never_sent = {"", "n1 never received value 8: no node sent it."};
   const Json gossip = {{"type", "gossip"}, {"msg_id", 9}, {"values", {7}}};
   CHECK(causes_of_loss(gossip) == never_sent);
   // n0 has never received 8, so this is another number.
@@ -149,7 +148,7 @@ TEST_CASE("the messages tell why a node lacks a value") {
   LinkFaults cut;
   cut.add_cut({{"n0", "n1"}});
   CHECK(causes_of_loss(gossip, cut)[0] ==
-        "n1 never got value 7: the message with it was lost at 0.000 s.");
+        "n1 never received value 7: the message that carried it was lost at 0.000 s.");
   const History partition = Script()
                                 .at_ms(0)
                                 .fault("start-partition", {{"cut", cut.cut}})
@@ -157,29 +156,14 @@ TEST_CASE("the messages tell why a node lacks a value") {
                                 .fault("stop-partition")
                                 .history();
   CHECK(causes_of_loss(gossip, cut, partition, 3)[0] ==
-        "n1 never got value 7: it was sent 3 times from 0.000 s on, and lost each time, last at "
-        "2.000 s. The link came back at 4.000 s, and no node sent it again.");
+        "n1 never received value 7: it was sent 3 times between 0.000 s and 2.000 s, and lost each "
+        "time. The link came back at 4.000 s, and no node sent it again.");
   const History kill = Script().at_ms(500).fault("kill", {"n1"}).history();
   CHECK(causes_of_loss(gossip, {}, kill)[0] == "n1 lost value 7 when it was killed at 0.500 s.");
   // The log leaves the values of a long message out, so it does not show which ones arrived.
   Json many = {7, 8};
   for (int value = 1000; value < 4000; ++value) many.push_back(value);
   CHECK(causes_of_loss({{"type", "gossip"}, {"values", many}}) == Causes{"", ""});
-}
-
-TEST_CASE("messages with adds that were lost explain a sum that is too low") {
-  LinkFaults cut;
-  cut.add_cut({{"n0", "n1"}});
-  const auto cause_of = [&](int read, const LinkFaults& faults) {
-    Trial trial;
-    trial.results.explanations.push_back(
-        {{"final-read", "", {}, {"n1"}, {{"value", read}, {"least", 9}, {"greatest", 9}}}, ""});
-    add_causes(log_of({"n0", "n1", {{"type", "add"}, {"delta", 4}}}, faults), trial);
-    return trial.results.explanations[0].cause;
-  };
-  CHECK(contains(cause_of(5, cut), "n1 never got adds that sum to 4: the messages with them"));
-  CHECK(cause_of(6, cut) == "");
-  CHECK(cause_of(5, {}) == "");
 }
 
 TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value") {
@@ -202,7 +186,7 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
     return trial.results.explanations[0].cause;
   };
   CHECK(contains(cause_if_read(1),
-                 "seq-kv gave n1 an old state: 1 for key \"k\", which had the value 2"));
+                 "seq-kv gave n1 a stale read: 1 for key \"k\", whose value was 2"));
   CHECK(cause_if_read(2) == "");
 }
 
@@ -259,65 +243,25 @@ TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a n
         15);
 }
 
-TEST_CASE("polling a service once per round trip gets no note about repeats") {
-  const auto notes_on = [](const std::string& dest, Time gap) {
-    VirtualLoop loop;
-    Network network(loop, Random(1), {});
+TEST_CASE("timeouts that no fault explains are listed first") {
+  const auto first_explanation = [](const Script& script, bool arrives = true) {
     MessageLog log;
-    for (const char* id : {"n0", "n1", "lin-kv"})
-      network.add(id, Network::Role::node, [](const Message&) {});
-    network.observe([&](const NetworkEvent& event) { log.observe(event); });
-    for (int i = 0; i < 200; ++i)
-      loop.after(i * gap, [&, i] {
-        network.send({"n0", dest, {{"type", "read"}, {"msg_id", i}}});
-      });
-    loop.after(1s, [&] { loop.stop(); });
-    loop.run();
-    Trial trial;
-    trial.options.latency_ms = 1;
-    trial.traffic.servers.sent = 200;
-    trial.traffic.operations = 1;
-    add_causes(log, trial);
-    return trial.results.notes.size();
-  };
-  CHECK(notes_on("lin-kv", 3ms) == 0);
-  CHECK(notes_on("lin-kv", 1ms) == 1);
-  CHECK(notes_on("n1", 3ms) == 1);
-}
-
-TEST_CASE("requests that a node received and never replied to come first") {
-  using Kind = NetworkEvent::Kind;
-  const auto first_explanation = [](const Script& script, const Message& sent,
-                                    Kind fate = Kind::received) {
-    MessageLog log;
-    std::uint64_t id = 0;
-    for (const Message& message : {Message{"c1", "n0", {{"type", "read"}, {"msg_id", 1}}}, sent}) {
-      const Traffic::Kind kind =
-          message.src == "c1" ? Traffic::Kind::client : Traffic::Kind::server;
-      for (const Kind what : {Kind::sent, message.src == "c1" ? Kind::received : fate})
-        log.observe({what, kind, 10ms, id, message});
-      ++id;
-    }
-    log.add_line("n0", "panic: oh dear");
+    log_message(log, {"n0", "n1", {{"type", "merge"}}}, 10ms, arrives);
     Trial trial;
     trial.results.verdict = Verdict::invalid;
     trial.results.explanations.push_back({{"lost", "", {}, {}, {{"value", 7}}}, ""});
     trial.history = script.history();
     for (Op& op : trial.history)
-      if (op.process != nemesis_process) std::tie(op.client, op.node) = std::pair("c1", "n0");
+      if (op.process != nemesis_process) op.node = "n0";
     trial.history.back().error = "net-timeout";
     add_causes(log, trial);
     return trial.results.explanations[0].text;
   };
-  const Message merge = {"n0", "n1", {{"type", "merge"}, {"msg_id", 5}}};
   const Script timeout = Script().at_ms(5).invoke(0, "read").at_ms(5000).info(0);
-  CHECK(first_explanation(timeout, merge) ==
-        "n0 received `read` and did not reply in time. Nor did n1 reply to `merge` from n0. n0 "
-        "wrote to stderr: panic: oh dear");
-  // A fault that cut off or killed the node explains it.
-  CHECK(first_explanation(timeout, merge, Kind::lost) == "");
-  CHECK(first_explanation(Script().fault("kill", {"n0"}).at_ms(5).invoke(0, "read").info(0),
-                          merge) == "");
+  CHECK(first_explanation(timeout) ==
+        "1 of 1 `read` operations timed out while no fault was active; see the log of n0.");
+  CHECK(first_explanation(timeout, false) == "");
+  CHECK(first_explanation(Script().fault("kill", {"n0"}).at_ms(5).invoke(0, "read").info(0)) == "");
 }
 
 TEST_CASE("a figure beyond its limit means nothing if the machine was busy") {
