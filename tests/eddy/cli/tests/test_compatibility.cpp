@@ -166,7 +166,8 @@ const std::vector<Stranger>& bugs() {
       {"bugs.py",
        kafka_slip_test + "no_news",
        valid,
-       {"note        2 of 4 `poll` operations timed out while no fault was active"}},
+       {"note        2 of 4 `poll` operations timed out while no fault was active; see the log of "
+        "n0\noperations"}},
       {"bugs.py",
        kafka_slip_test + "far_offsets",
        unknown,

@@ -11,7 +11,6 @@ bug = sys.argv[1]
 lock = threading.Lock()
 never = threading.Event()
 total = 0
-others = []
 logs = {}
 registers = {}
 
@@ -19,9 +18,6 @@ registers = {}
 def add(me, delta):
     global total
     total += delta
-    if bug == "sends_once":  # a partition may lose it
-        for other in others:
-            send(me, other, {"type": "merge", "delta": delta})
     if bug == "waits_for_itself":  # the only thread waits, so nobody reads the reply
         send(me, me, {"type": "merge", "delta": 0, "msg_id": 1})
         never.wait()
@@ -29,20 +25,13 @@ def add(me, delta):
         with lock:
             send(me, me, {"type": "merge", "delta": 0, "msg_id": 1})
             never.wait(5.5)
-    if bug == "thread_dies":
-        threading.Thread(target=lambda: {}["other"]).start()
-    if bug == "retries":
-        for _ in range(500):
-            send(me, me, {"type": "merge", "delta": 0, "msg_id": 1})
 
 
 def handle(src, me, body):
     global total
     kind = body["type"]
     reply_body = {"type": kind + "_ok"}
-    if kind == "init":
-        others[:] = [node for node in body["node_ids"] if node != me]
-    elif kind == "add":
+    if kind == "add":
         add(me, body["delta"])
     elif kind == "merge":
         with lock:
