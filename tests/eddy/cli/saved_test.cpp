@@ -9,6 +9,7 @@
 #include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
+#include "tests/eddy/report/timeline.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/shrink.hpp"
 
@@ -92,7 +93,7 @@ void SavedTest::run(const TestOptions& options, Hooks hooks) {
     if (trial_.results.passed()) return;
     const Timeline events = timeline(trial_, messages);
     store_.write(directory_ / "timeline.txt", printable(joined(events.lines, "\n")) + '\n');
-    excerpt_ = excerpt(events);
+    excerpt_ = events.excerpt;
   };
   try {
     run_trial(options, hooks, trial_);

@@ -1,31 +1,28 @@
-// The functions timeline() and excerpt() of diagnosis.hpp.
+#include "tests/eddy/report/timeline.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
-#include <numeric>
 #include <set>
 #include <tuple>
 
 #include "tests/eddy/cluster/services.hpp"
-#include "tests/eddy/report/diagnosis.hpp"
 
 namespace eddy {
 namespace {
 
-constexpr std::size_t max_excerpt_lines = 40;
-constexpr std::size_t max_compared_messages = 50'000;
+struct TimelineEvent {
+  enum Kind { other, operation, named };  ///< `named`: an explanation refers to it
 
-enum class LineKind {
-  named,        ///< by an explanation
-  named_final,  ///< the same, of the final phase
-  operation,    ///< or a fault
-  final,        ///< another operation of the final phase
-  message
+  Time time;
+  std::string text;
+  Kind kind;
+  const LoggedMessage* message = nullptr;
+  bool is_outcome = false;  ///< the message arrived or was lost
 };
 
-/// "c1 of n0: ok read [3]", "start-loss 0.1"
+/// Returns "c1 of n0: ok read [3]" or "start-loss 0.1".
 std::string describe_in_timeline(const Op& op) {
   std::string text = op.f;
   if (op.process != nemesis_process)
@@ -34,165 +31,140 @@ std::string describe_in_timeline(const Op& op) {
   return op.error.is_null() ? text : text + ", " + quote(op.error);
 }
 
-/// The messages between nodes and services that the timeline shows, by their ids, each with the
-/// number of later ones that it stands for. A message is left out if it repeats the last one of its
-/// type on its link, and has the same fate.
-std::map<std::size_t, std::size_t> without_repeats(const Trial& trial, const MessageLog& log) {
-  struct Stream {
-    std::vector<std::pair<std::size_t, Json>> messages;  ///< ids and bodies
-    std::map<std::string, std::size_t> changes;          ///< by field: from one message to the next
-  };
-  std::map<std::tuple<std::string, std::string, std::string>, Stream> streams;
+/// Removes the fields that only count messages or time from consecutive bodies of one type: those
+/// that change in most bodies, and more often than the history's events can explain.
+void erase_counters(std::vector<Json>& bodies, std::size_t history_size) {
+  std::map<std::string, std::size_t> changes;  // by field
+  for (std::size_t i = 1; i < bodies.size(); ++i)
+    for (const auto& [name, value] : bodies[i].items())
+      if (const Json* before = find_ptr(bodies[i - 1], name); before && *before != value)
+        ++changes[name];
+  for (const auto& [name, count] : changes) {
+    const bool is_id = name == "msg_id" || name == "in_reply_to";
+    if (!is_id && (count <= history_size || 2 * count <= bodies.size())) continue;
+    for (Json& body : bodies)
+      if (const Json* const value = find_ptr(body, name); value && value->is_primitive())
+        body.erase(name);
+  }
+}
+
+/// Returns the ids of the messages to show, each with the number of repeats that it stands for. A
+/// repeat has the same body and outcome as the previous message of its type on its link. Messages
+/// to or from services and those in `named` are always shown.
+std::map<std::size_t, std::size_t> count_repeats(const Trial& trial, const MessageLog& log,
+                                                 const std::set<std::size_t>& named) {
+  constexpr std::size_t max_compared_id = 50'000;  // nobody reads a longer timeline
+  const std::vector<LoggedMessage>& messages = log.messages();
+  std::map<std::tuple<std::string, std::string, std::string>, std::vector<std::size_t>> streams;
   std::map<std::size_t, std::size_t> shown;
-  for (std::size_t id = 0; id < log.messages().size(); ++id) {
-    const LoggedMessage& message = log.messages()[id];
+  for (std::size_t id = 0; id < messages.size(); ++id) {
+    const LoggedMessage& message = messages[id];
     if (message.traffic != Traffic::Kind::server) continue;
-    // What a service is asked and answers matters each time. Long logs are not read line by line.
-    if (id > max_compared_messages || contains(service_names, message.src) ||
+    if (id > max_compared_id || contains(service_names, message.src) ||
         contains(service_names, message.dest)) {
       shown[id] = 0;
-      continue;
+    } else {
+      const std::string type(type_of(parse_exactly(message.body)));
+      streams[{message.src, message.dest, type}].push_back(id);
     }
-    Json body = parse_exactly(message.body);
-    Stream& stream = streams[{message.src, message.dest, std::string(type_of(body))}];
-    if (body.is_object() && !stream.messages.empty())
-      for (const auto& [name, value] : body.items())
-        if (const Json* before = find_ptr(stream.messages.back().second, name);
-            before && *before != value)
-          ++stream.changes[name];
-    stream.messages.emplace_back(id, std::move(body));
   }
-  std::set<std::size_t> named;
-  for (const Explanation& explanation : trial.results.explanations)
-    if (explanation.message) named.insert(*explanation.message);
-  for (auto& [link, stream] : streams) {
-    // A number that changes more often than operations can explain counts messages or time.
-    Words counters = {"msg_id", "in_reply_to"};
-    for (const auto& [name, count] : stream.changes)
-      if (count > trial.history.size() && 2 * count > stream.messages.size())
-        counters.push_back(name);
-    const std::pair<std::size_t, Json>* last = nullptr;
-    for (auto& message : stream.messages) {
-      auto& [id, body] = message;
-      for (const std::string& name : counters)
-        if (const Json* const value = find_ptr(body, name); value && value->is_primitive())
-          body.erase(name);
-      if (last && last->second == body && !named.contains(id) &&
-          log.messages()[last->first].received.size() == log.messages()[id].received.size()) {
-        ++shown[last->first];
-      } else {
-        shown[id] = 0;
-        last = &message;
-      }
+  for (const auto& [link_and_type, ids] : streams) {
+    std::vector<Json> bodies;
+    for (const std::size_t id : ids) bodies.push_back(parse_exactly(messages[id].body));
+    erase_counters(bodies, trial.history.size());
+    std::size_t last_shown = 0;
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      const bool is_repeat =
+          i > 0 && bodies[i] == bodies[i - 1] && !named.contains(ids[i]) &&
+          messages[ids[i]].received.size() == messages[ids[i - 1]].received.size();
+      if (!is_repeat) last_shown = ids[i];
+      shown[last_shown] += is_repeat;
     }
   }
   return shown;
 }
 
-/// Orders the lines by their importance. First come those that explanations name, then the faults
-/// and operations of a small test, then what followed the named lines.
-std::vector<std::size_t> by_importance(const std::vector<LineKind>& kinds) {
-  const bool is_small =
-      std::ranges::count(kinds, LineKind::operation) <= std::ptrdiff_t{max_excerpt_lines / 2};
-  const bool has_named =
-      std::ranges::any_of(kinds, [](LineKind kind) { return kind <= LineKind::named_final; });
-  std::vector<std::size_t> costs;
-  std::size_t distance = kinds.size(), step = 0;
-  for (const LineKind kind : kinds) {
-    const bool is_named = kind <= LineKind::named_final;
-    const bool is_key = is_named || (kind == LineKind::operation && (is_small || !has_named));
-    if (is_key) distance = 0;
-    if (is_key) step = kind == LineKind::named ? 1 : 2;
-    distance += step;
-    costs.push_back(is_named ? 0
-                    : is_key ? 1
-                             : 1 + distance + (kind == LineKind::final ? kinds.size() : 0));
+/// Selects the lines that explanations name, then the faults and operations of a small test, then
+/// the lines that follow any of these most closely.
+Words select_excerpt(const Words& lines, const std::vector<TimelineEvent::Kind>& kinds) {
+  constexpr std::size_t max_lines = 40;
+  if (lines.size() <= max_lines) return lines;
+  const bool prefers_operations =
+      std::ranges::count(kinds, TimelineEvent::operation) <= std::ptrdiff_t{max_lines / 2} ||
+      !contains(kinds, TimelineEvent::named);
+  std::set<std::pair<std::size_t, std::size_t>> ranking;  // rank and line number
+  std::size_t rank = kinds.size();
+  for (std::size_t i = 0; i < kinds.size(); ++i) {
+    const bool is_named = kinds[i] == TimelineEvent::named;
+    const bool is_key = is_named || (kinds[i] == TimelineEvent::operation && prefers_operations);
+    rank = is_key ? 1 : rank + 1;
+    ranking.emplace(is_named ? 0 : rank, i);
   }
-  std::vector<std::size_t> order(kinds.size());
-  std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::stable_sort(order, {}, [&](std::size_t line) { return costs[line]; });
-  return order;
+
+  std::set<std::size_t> selected;
+  Words excerpt;
+  for (const auto& [line_rank, line] : ranking) {
+    selected.insert(line);
+    Words longer;
+    for (const std::size_t i : selected) {
+      if (i > 0 && !selected.contains(i - 1)) longer.push_back("    ...");
+      longer.push_back(lines[i]);
+    }
+    if (!selected.contains(lines.size() - 1)) longer.push_back("    ...");
+    if (longer.size() > max_lines) break;
+    excerpt = longer;
+  }
+  return excerpt;
 }
 
 }  // namespace
 
-Timeline timeline(const Trial& trial, const MessageLog& messages) {
-  struct Event {
-    Time time;
-    std::string text;
-    std::size_t message;  ///< its id; none for an operation
-    LineKind kind = LineKind::message;
-  };
-  constexpr std::size_t none = static_cast<std::size_t>(-1);
-  std::vector<Event> events;
-  for (const auto& [id, repeats] : without_repeats(trial, messages)) {
-    const LoggedMessage& message = messages.messages()[id];
-    std::string text =
-        fmt::format("    #{} {} -> {} {}", id, message.src, message.dest, abbreviate(message.body));
-    if (repeats > 0) text += fmt::format(" (and {} more like it)", repeats);
-    events.push_back({message.sent - trial.began, text, id});
-    for (const Time time : message.received) events.push_back({time - trial.began, "arrived", id});
-    for (const Time time : message.lost) events.push_back({time - trial.began, "LOST", id});
-  }
+Timeline timeline(const Trial& trial, const MessageLog& log) {
+  using enum TimelineEvent::Kind;
+  std::set<std::size_t> named_messages;
   for (const Explanation& explanation : trial.results.explanations)
-    if (explanation.message)
-      for (Event& event : events)
-        if (event.message == *explanation.message) event.kind = LineKind::named;
-  const History& history = trial.history;
-  const std::set<std::int64_t> named = trial.mentioned_ops();
-  for (const Op& op : history) {
-    const bool is_final = trial.first_final && op.index >= *trial.first_final;
-    const LineKind kind = named.contains(op.index)
-                              ? (is_final ? LineKind::named_final : LineKind::named)
-                              : (is_final ? LineKind::final : LineKind::operation);
-    events.push_back({Time(op.time_ns), describe_in_timeline(op), none, kind});
+    if (explanation.message) named_messages.insert(*explanation.message);
+  std::vector<TimelineEvent> events;
+  for (const auto& [id, repeats] : count_repeats(trial, log, named_messages)) {
+    const LoggedMessage& message = log.messages()[id];
+    const TimelineEvent::Kind kind = named_messages.contains(id) ? named : other;
+    std::string text =
+        fmt::format("{} -> {} {}", message.src, message.dest, abbreviate(message.body));
+    if (repeats > 0) text += fmt::format(" (and {} more like it)", repeats);
+    events.push_back({message.sent - trial.began, text, kind, &message});
+    for (const Time time : message.received)
+      events.push_back({time - trial.began, "arrived", kind, &message, true});
+    for (const Time time : message.lost)
+      events.push_back({time - trial.began, "LOST", kind, &message, true});
   }
-  std::ranges::stable_sort(events, [](const Event& a, const Event& b) { return a.time < b.time; });
+  const std::set<std::int64_t> named_ops = trial.mentioned_ops();
+  for (const Op& op : trial.history) {
+    const bool is_final = trial.first_final && op.index >= *trial.first_final;
+    const TimelineEvent::Kind kind = named_ops.contains(op.index) ? named
+                                     : is_final                   ? other
+                                                                  : operation;
+    events.push_back({Time(op.time_ns), describe_in_timeline(op), kind});
+  }
+  std::ranges::stable_sort(events, {}, &TimelineEvent::time);
 
-  Timeline timeline;
-  std::vector<LineKind> kinds;  // by line
-  // What ended a node may have come after the last operation.
-  const bool shows_all = history.empty() || !trial.results.error.empty();
-  const Time end(shows_all ? INT64_MAX : history.back().time_ns);
+  // The event that killed a node may have come after the last operation.
+  const bool shows_all = trial.history.empty() || !trial.results.error.empty();
+  const Time end(shows_all ? INT64_MAX : trial.history.back().time_ns);
+  Words lines;
+  std::vector<TimelineEvent::Kind> kinds;  // one per line
   for (std::size_t i = 0; i < events.size() && events[i].time <= end; ++i) {
-    const auto& [time, text, message, kind] = events[i];
-    const bool is_fate = text == "arrived" || text == "LOST";
-    if (is_fate && i > 0 && events[i - 1].message == message) {  // nothing else has happened
-      timeline.lines.back() += ", " + text;
+    const auto& [time, text, kind, message, is_outcome] = events[i];
+    if (is_outcome && i > 0 && events[i - 1].message == message) {
+      lines.back() += ", " + text;
       continue;
     }
+    const std::string id = message ? fmt::format("    #{} ", message - log.messages().data()) : "";
+    lines.push_back(fmt::format("{:12.6f} s  {}{}", glomers::to_ms(time) / 1000, id, text));
     kinds.push_back(kind);
-    const std::string what = is_fate ? fmt::format("    #{} {}", message, text) : text;
-    timeline.lines.push_back(fmt::format("{:12.6f} s  {}", glomers::to_ms(time) / 1000, what));
   }
-  timeline.key_lines = by_importance(kinds);
-  if (messages.left_out() > 0)
-    timeline.lines.push_back(
-        fmt::format("({} messages came after these and are not kept)", messages.left_out()));
-  return timeline;
-}
-
-std::vector<std::string> excerpt(const Timeline& timeline) {
-  const std::vector<std::string>& lines = timeline.lines;
-  if (lines.size() <= max_excerpt_lines) return lines;
-  std::set<std::size_t> chosen;
-  std::size_t length = 1;  // with a "..." for each gap
-  for (const std::size_t key : timeline.key_lines) {
-    const std::size_t neighbours = (key == 0 || chosen.contains(key - 1)) +
-                                   (key + 1 == lines.size() || chosen.contains(key + 1));
-    if (length + 2 - neighbours > max_excerpt_lines) break;
-    length += 2 - neighbours;
-    chosen.insert(key);
-  }
-  std::vector<std::string> result;
-  std::size_t next = 0;
-  for (const std::size_t i : chosen) {
-    if (i > next) result.push_back("    ...");
-    result.push_back(lines[i]);
-    next = i + 1;
-  }
-  if (next < lines.size()) result.push_back("    ...");
-  return result;
+  if (log.left_out() > 0)
+    lines.push_back(fmt::format("({} later messages were not recorded)", log.left_out()));
+  return {lines, select_excerpt(lines, kinds)};
 }
 
 }  // namespace eddy

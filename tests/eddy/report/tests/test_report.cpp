@@ -10,6 +10,7 @@
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/table.hpp"
+#include "tests/eddy/report/timeline.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
 namespace fs = std::filesystem;
@@ -237,7 +238,7 @@ TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a n
   for (int i = 0; i < 115; ++i)
     log_message(log, {"n0", "lin-kv", {{"type", i < 100 ? "early" : "decisive"}}},
                 i < 100 ? 1ms : 510ms);
-  const Words lines = excerpt(timeline(trial, log));
+  const Words lines = timeline(trial, log).excerpt;
   CHECK(lines.size() <= 40);
   CHECK(std::ranges::count_if(lines, [](const auto& line) { return contains(line, "decisive"); }) ==
         15);

@@ -9,8 +9,8 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
-#include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/report/timeline.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/shrink.hpp"
 
@@ -179,5 +179,5 @@ TEST_CASE("a timeline has operations and messages in the order of time") {
   CHECK(count(" of n0: ") == static_cast<std::ptrdiff_t>(trial.history.size()));
   CHECK(count("lin-kv") > 0);
   CHECK(lines.size() > 50);
-  CHECK(excerpt(all).size() <= 40);
+  CHECK(all.excerpt.size() <= 40);
 }
