@@ -24,6 +24,9 @@
 #include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {
+
+extern const char* const challenge_parts;  ///< challenge.txt, embedded by the build
+
 namespace {
 
 namespace fs = std::filesystem;

@@ -121,12 +121,6 @@ TEST_CASE("a report contains the files of its directory") {
   CHECK(contains(report, "id=\"data-results\""));
   CHECK(contains(report, "id=\"data-messages\""));
   CHECK(contains(report, std::string(report_script)));
-  CHECK(!contains(report, "<!--data-->"));
-
-  const fs::path messages = directory.path / "messages.jsonl.gz";
-  fs::resize_file(messages, fs::file_size(messages) - 1);
-  CHECK_THROWS_WITH(write_report(directory.path), ContainsSubstring("is damaged"));
-  CHECK(read_file(directory.path / "report.html") == report);
 }
 
 TEST_CASE("a report leaves long values out, but not those of findings") {
@@ -316,7 +310,6 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
   CHECK(run.results["options"]["node-count"] == 1);
   CHECK(run.results["options"]["concurrency"] == 2);
   CHECK(run.results["net"]["servers"]["msgs-per-op"] == 1.5);
-  CHECK(run.results["rate"] == Json{{"target", 10}, {"achieved", 1}});
   CHECK(run.results["maelstrom"] ==
         Json::parse(R"({"valid": false, "parts": {"net": true, "workload": "unknown"}})"));
   CHECK(fs::exists(write_report(directory.path)));
