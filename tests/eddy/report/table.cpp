@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <ctime>
-#include <functional>
 #include <map>
 #include <set>
 #include <stdexcept>
@@ -16,9 +15,7 @@
 namespace eddy {
 namespace {
 
-namespace fs = std::filesystem;
-
-/// Where the results have a figure: latencies are `send-p99-ms`.
+/// Returns the location of a figure in results.json.
 Json::json_pointer path_of(const std::string& figure) {
   static const std::map<std::string, std::string> paths = {
       {"msgs/op", "/net/servers/msgs-per-op"},
@@ -34,7 +31,7 @@ Json::json_pointer path_of(const std::string& figure) {
   throw std::invalid_argument(fmt::format("there is no figure '{}'", figure));
 }
 
-std::string digits(const Json& number) {
+std::string figure_digits(const Json& number) {
   if (!number.is_number()) return "missing";
   if (number < 100) return fmt::format("{:.3g}", number.get<double>());
   return fmt::format("{:.0f}", number.get<double>());
@@ -53,67 +50,56 @@ bool only_unavailable(const Json& results) {
 
 Json row_of(const Json& results, const Limits& limits) {
   const Json valid = results.value("valid", Json());
-  std::string verdict = results.contains("error") ? "failed"
-                        : valid == true           ? "valid"
-                        : valid == false          ? "invalid"
-                                                  : "unknown";
+  std::string verdict = valid == true ? "valid" : valid == false ? "invalid" : "unknown";
+  if (results.contains("error")) verdict = "failed";
   Json figures = Json::array();
+  bool exceeds_count = false;  // of messages or bytes, which a busy machine does not excuse
   const auto add = [&](const std::string& name, const Json& limit) {
     const Json value = results.value(path_of(name), Json());
     const bool kept = limit.is_null() || (value.is_number() && value < limit);
     if (!kept && valid == true) verdict = "over limit";
+    exceeds_count |= !kept && name.ends_with("/op");
     figures.push_back({{"name", name}, {"value", value}, {"limit", limit}, {"kept", kept}});
   };
-  std::string why = results.value("why", "");
-  const bool was_busy = results.value("/lateness/matters"_json_pointer, false);
   if (verdict != "failed")
-    for (const auto& [figure, limit] : limits) add(figure, limit);
-  const bool misses_count = std::any_of(figures.begin(), figures.end(), [](const Json& figure) {
-    return figure["name"] == "msgs/op" && figure["kept"] == false;
-  });
-  const bool only_slow = !misses_count && (verdict == "over limit" || only_unavailable(results));
-  if (verdict == "over limit") {
-    // Maelstrom does not say whether the machine was busy.
-    const double share = !results.contains("maelstrom")
-                             ? 1
-                             : results.value("/rate/achieved"_json_pointer, 1.0) /
-                                   results.value("/rate/target"_json_pointer, 1.0);
-    if (was_busy || share < 0.5) {
-      verdict = "unknown";
-      why = "the machine was busy";
-      if (!was_busy) why = fmt::format("only {} % of the operations ran", digits(100 * share));
-      why += ", so these figures say nothing about the node";
-    }
-  }
-  for (const char* name : {"msgs/op", "bytes/op", "lag-s"}) {
-    const auto has_name = [&](const auto& limit) { return limit.first == name; };
-    if (results.contains(path_of(name)) && std::ranges::none_of(limits, has_name))
+    for (const auto& [name, limit] : limits) add(name, limit);
+  for (const char* name : {"msgs/op", "bytes/op", "lag-s"})
+    if (results.contains(path_of(name)) && std::ranges::count(limits, name, &Limit::first) == 0)
       add(name, nullptr);
+
+  const bool was_busy = results.value("/lateness/matters"_json_pointer, false);
+  const bool was_only_slow =
+      !exceeds_count && (verdict == "over limit" || only_unavailable(results));
+  std::string why = results.value("why", "");
+  if (was_busy && verdict == "over limit") {
+    verdict = "unknown";
+    why = "the machine was busy, so these figures say nothing about the node";
   }
   return {{"verdict", verdict},
           {"why", why},
           {"figures", figures},
-          {"may-repeat", was_busy && only_slow}};
+          {"may-repeat", was_busy && was_only_slow}};
 }
 
 std::string figures_text(const Json& row) {
   std::string text;
   for (const Json& figure : row["figures"]) {
     if (!text.empty()) text += ", ";
-    text += fmt::format("{} {}", figure["name"].get<std::string>(), digits(figure["value"]));
+    text += fmt::format("{} {}", figure["name"].get<std::string>(), figure_digits(figure["value"]));
     if (figure["limit"].is_null()) continue;
     const char* const relation = figure["kept"] == true ? "<" : "NOT <";
-    text += fmt::format(" ({} {})", relation, digits(figure["limit"]));
+    text += fmt::format(" ({} {})", relation, figure_digits(figure["limit"]));
   }
   return text;
 }
 
-void write_table(const fs::path& directory, Json table) {
+void write_table(const std::filesystem::path& directory, Json table) {
   table["time"] = std::time(nullptr);
   for (Json& row : table["rows"])
     row["why"] = printable(row.value("why", ""));  // it may quote a node
   std::string data = json_text(table);
-  for (std::size_t at = 0; (at = data.find('<', at)) != std::string::npos;)  // no tag or comment
+  for (std::size_t at = 0;
+       (at = data.find('<', at)) != std::string::npos;)  // or it could open a tag
     data.replace(at, 1, "\\u003c");
   constexpr std::string_view marker = "<!--data-->";
   std::string page(table_page);

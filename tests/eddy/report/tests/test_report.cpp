@@ -269,15 +269,11 @@ TEST_CASE("a figure beyond its limit means nothing if the machine was busy") {
     results.update(more);
     return row_of(results, {{"msgs/op", 30}});
   };
-  const Json few = {{"rate", {{"target", 100}, {"achieved", 12}}}};
-  CHECK(row_with(few)["verdict"] == "over limit");  // eddy would know of a busy machine
+  CHECK(row_with(Json::object())["verdict"] == "over limit");
   const Json busy = row_with({{"lateness", {{"matters", true}}}});
   CHECK(busy["verdict"] == "unknown");
   CHECK(busy["may-repeat"] == false);  // it is not a time limit
   CHECK(busy["why"] == "the machine was busy, so these figures say nothing about the node");
-  Json of_maelstrom = few;
-  of_maelstrom["maelstrom"] = {{"valid", true}};
-  CHECK(contains(row_with(of_maelstrom)["why"], "only 12 % of the operations ran"));
 }
 
 TEST_CASE("an operation's latencies are figures of a table") {
