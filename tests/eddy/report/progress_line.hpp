@@ -9,8 +9,8 @@
 
 namespace eddy {
 
-/// Shows the progress of long work on standard error, from the third second on: on a terminal as
-/// one line that is replaced every second, elsewhere as a new line every five seconds.
+/// Shows progress on standard error once the work has taken two seconds. On a terminal it rewrites
+/// one line every second; otherwise it prints a new line every five seconds.
 class ProgressLine {
  public:
   ~ProgressLine() { clear(); }
@@ -20,7 +20,7 @@ class ProgressLine {
     if (std::exchange(is_open_, false)) std::fputs("\r\033[K", stderr);
   }
 
-  /// Call this often. It writes only when it is time.
+  /// May be called often: it limits its own rate.
   void show(const std::string& text) {
     using std::chrono::seconds;
     const bool terminal = isatty(STDERR_FILENO) != 0;

@@ -15,7 +15,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Local time to the millisecond, as in 20261123T221044.123.
+/// Returns the local time to the millisecond, as in 20261123T221044.123.
 std::string time_stamp() {
   const auto now = std::chrono::system_clock::now();
   const std::time_t seconds = std::chrono::system_clock::to_time_t(now);
@@ -23,15 +23,6 @@ std::string time_stamp() {
   char stamp[32];
   std::strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%S", std::localtime(&seconds));
   return fmt::format("{}.{:03}", stamp, ms.count() % 1000);
-}
-
-/// Replaces the link in one step: another test may be doing the same.
-void point_latest(const fs::path& root, const fs::path& target, std::error_code& failed) {
-  const fs::path fresh = root / fmt::format("latest.{}", getpid());
-  fs::create_symlink(target, fresh, failed);
-  if (!failed) fs::rename(fresh, root / "latest", failed);
-  std::error_code ignored;
-  if (failed) fs::remove(fresh, ignored);
 }
 
 }  // namespace
@@ -44,16 +35,15 @@ Store::Store(const fs::path& root, const std::string& workload)
     directory_ += fmt::format("-{}", getpid());
     fs::create_directory(directory_, failed);
   }
-  if (failed) {
-    failures_.push_back(
-        fmt::format("cannot make the directory {}: {}", directory_.string(), failed.message()));
-    return;
-  }
-  exists_ = true;
-  point_latest(root, fs::relative(directory_, root), failed);
-  if (failed)
-    failures_.push_back(
-        fmt::format("cannot replace {}: {}", (root / "latest").string(), failed.message()));
+  exists_ = !failed;
+  // Replace the link atomically: another test may be doing the same.
+  const fs::path link = root / fmt::format("latest.{}", getpid());
+  if (!failed) fs::create_symlink(workload / directory_.filename(), link, failed);
+  if (!failed) fs::rename(link, root / "latest", failed);
+  if (!failed) return;
+  const fs::path missing = exists_ ? root / "latest" : directory_;
+  failures_.push_back(fmt::format("cannot create {}: {}", missing.string(), failed.message()));
+  fs::remove(link, failed);
 }
 
 std::string Store::node_logs() {

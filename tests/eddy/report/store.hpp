@@ -10,7 +10,7 @@
 namespace eddy {
 
 /// The directory of one test: <root>/<workload>/<time>/. The symbolic link <root>/latest points to
-/// it. If a file cannot be written, the test goes on: its verdict matters more.
+/// it. Write errors are collected rather than thrown, so that the test still reaches its verdict.
 class Store {
  public:
   /// Creates the directory.
@@ -18,7 +18,7 @@ class Store {
 
   const std::filesystem::path& directory() const { return directory_; }
 
-  /// Creates the directory node-logs/ and returns its path; empty if that fails.
+  /// Creates the directory node-logs/ and returns its path, or "" on failure.
   std::string node_logs();
 
   /// Calls `write`, which writes a file in the directory and may throw std::runtime_error. Returns
@@ -26,7 +26,7 @@ class Store {
   bool attempt(const std::function<void()>& write);
   bool write(const std::filesystem::path& file, const std::string& text);
 
-  /// What could not be written, and why.
+  /// One message for each file that could not be written.
   std::vector<std::string>& failures() { return failures_; }
 
  private:
@@ -42,8 +42,7 @@ std::string read_file(const std::filesystem::path& path);
 /// Reads the results.json of a test's directory.
 Json read_results(const std::filesystem::path& directory);
 
-/// The file appears under its name only when it is complete. If this fails, an older file of that
-/// name stays as it was.
+/// Creates or replaces the file atomically.
 void write_file(const std::filesystem::path& path, const std::string& text);
 
 }  // namespace eddy

@@ -6,10 +6,11 @@
 
 namespace eddy {
 
-/// The lines that eddy prints after a test: the verdict, its explanations, notes and figures.
+/// Returns the lines that eddy prints after a test: the verdict, its explanations, notes and
+/// figures.
 std::string summary(const Trial& trial);
 
-/// The same for a history alone.
+/// Returns the lines that `eddy check` prints for a history.
 std::string summary(const Results& results);
 
 }  // namespace eddy
