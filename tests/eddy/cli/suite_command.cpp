@@ -9,7 +9,6 @@
 #include <sstream>
 #include <stdexcept>
 #include <thread>
-#include <utility>
 
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/commands.hpp"
@@ -32,10 +31,10 @@ namespace {
 namespace fs = std::filesystem;
 
 struct SuiteOptions {
-  std::string table;
+  std::string table;  ///< a file; empty for the built-in table
   std::string bin_dir = solutions_directory();
   Words programs;  ///< "3c=./broadcast"
-  std::string only;
+  Words only;
   std::string maelstrom;
   std::string store = "store";
   bool simulate = false;
@@ -43,24 +42,26 @@ struct SuiteOptions {
   bool json = false;
 };
 
-/// A line of the table: `name title | -w workload options -- node's arguments | figure<limit ...`.
+/// A line of the table: `name title | -w workload options -- node arguments | figure<limit ...`.
 struct Part {
   std::string name;
   std::string title;
   std::string workload;
   std::string options;
   Limits limits;
-  fs::path program = {};  ///< empty if its options have --bin, or if there is none
+  fs::path program;  ///< empty if the options contain --bin, or if no program was found
+  Json row;          ///< its results, as write_table() takes them
 
   bool can_run() const { return !program.empty() || contains(options, "--bin"); }
-  /// What --program may call it, the most specific name first: 6b-partition, 6b, 6, the workload.
+  bool uses_our_solution() const { return program.parent_path() == solutions_directory(); }
+  /// The names that select this part, the most specific first: 6b-partition, 6b, 6, the workload.
   Words names() const {
     return {name, name.substr(0, name.find('-')),
             name.substr(0, name.find_first_not_of("0123456789")), workload};
   }
 };
 
-Part read_part(const std::string& line) {
+Part parse_part(const std::string& line) {
   std::istringstream in(line);
   std::string name, limits, first_option;
   Part part;
@@ -72,88 +73,79 @@ Part read_part(const std::string& line) {
   std::replace(limits.begin(), limits.end(), '<', ' ');
   std::istringstream words(limits);
   bool is_well_formed = first_option == "-w";
-  for (std::string figure; words >> figure;) {
-    double limit = 0;
-    is_well_formed = is_well_formed && words >> limit;
-    part.limits.emplace_back(figure, limit);
-  }
+  for (Limit limit; words >> limit.first; part.limits.push_back(limit))
+    is_well_formed = is_well_formed && words >> limit.second;
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) || c == '_' || c == '-' || c == '.';
   };
-  require(
-      !part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
-      "a part's name is also that of its directory, so it has only letters, digits, '_', '-' and "
-      "'.': " +
-          line);
-  require(is_well_formed, "not 'name | -w workload ... | figure<limit': " + line);
-  row_of(Json::object(), part.limits);  // throws for a figure that does not exist
+  require(!part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
+          "a part's name may contain only letters, digits, '_', '-' and '.': " + line);
+  require(is_well_formed, "expected 'name | -w workload ... | figure<limit': " + line);
+  require(!contains(part.options, "--seeds"), "a part cannot use --seeds: " + line);
+  row_of(Json::object(), part.limits);  // throws if a figure does not exist
   return part;
 }
 
-/// The programs of --program, by the names of their parts.
-std::map<std::string, fs::path> mapped_programs(const SuiteOptions& options) {
-  std::map<std::string, fs::path> programs;
-  for (const std::string& word : options.programs) {
-    const std::size_t equals = word.find('=');
-    require(equals != 0 && equals != std::string::npos,
-            fmt::format("--program {}: give a part and its program, such as 3c=./broadcast", word));
-    fs::path file = word.substr(equals + 1);
-    if (!options.bin_dir.empty() && fs::exists(options.bin_dir / file))
-      file = options.bin_dir / file;
-    require(fs::is_regular_file(file), fmt::format("--program {}: no such program", word));
-    programs[word.substr(0, equals)] = fs::absolute(file);
+/// Returns the program that --program assigns to the part, or else the best match in --bin-dir.
+fs::path program_of(const Part& part, const SuiteOptions& options) {
+  if (contains(part.options, "--bin")) return {};
+  for (const std::string& name : part.names()) {
+    for (const std::string& word : options.programs) {
+      if (!word.starts_with(name + '=')) continue;
+      fs::path file = word.substr(name.size() + 1);
+      if (fs::exists(options.bin_dir / file)) file = options.bin_dir / file;
+      require(fs::is_regular_file(file), fmt::format("--program {}: no such program", word));
+      return fs::absolute(file);
+    }
   }
-  return programs;
+  if (options.bin_dir.empty()) return {};
+  require(fs::is_directory(options.bin_dir), "--bin-dir must be the directory of your programs");
+  return find_program(options.bin_dir, part.name, part.workload);
 }
 
-fs::path program_of(const Part& part, const std::map<std::string, fs::path>& mapped,
-                    const std::string& bin_dir) {
-  if (contains(part.options, "--bin")) return {};
-  for (const std::string& name : part.names())
-    if (mapped.contains(name)) return mapped.at(name);
-  if (bin_dir.empty()) return {};
-  require(fs::is_directory(bin_dir), "--bin-dir is missing: the directory with your programs");
-  return find_program(bin_dir, part.name, part.workload);
+/// Chooses the part's program, applies --quick, and marks the part as not run yet.
+void prepare_part(const SuiteOptions& options, Part& part) {
+  part.program = program_of(part, options);
+  const auto end = std::min(part.options.find(" -- "), part.options.size());
+  // The node arguments in the built-in table are only for this project's solutions.
+  if (options.table.empty() && !part.uses_our_solution()) part.options.resize(end);
+  if (options.quick && contains(part.options, "--nemesis"))
+    part.options.insert(end, " --nemesis-interval 1");
+  if (options.quick) part.options.insert(end, " --time-limit 5");  // the last value wins
+  part.row = {{"name", part.name},       {"title", part.title},
+              {"options", part.options}, {"program", part.program.filename().string()},
+              {"verdict", "not run"},    {"why", ""},
+              {"figures", Json::array()}};
+  if (!part.can_run())
+    part.row["why"] = fmt::format("found no program; name one with --program {}=FILE", part.name);
 }
 
 std::vector<Part> read_parts(const SuiteOptions& options) {
-  const bool is_built_in = options.table.empty();
-  std::istringstream table(is_built_in ? std::string(challenge_parts) : read_file(options.table));
-  const Words only = split(options.only, ',');
   std::vector<Part> parts;
-  std::set<std::string> names;
-  std::set<std::string> known;  // parts and groups
-  const std::map<std::string, fs::path> mapped = mapped_programs(options);
-  std::map<std::string, fs::path> unknown = mapped;
-  for (std::string line; std::getline(table, line);) {
+  std::set<std::string> all_names;
+  for (const std::string& line :
+       split(options.table.empty() ? challenge_parts : read_file(options.table), '\n')) {
     if (trimmed(line).empty() || line[0] == '#') continue;
-    Part part = read_part(line);
-    require(!contains(part.options, "--seeds"),
-            "a part is a single test, without --seeds: " + line);
-    const std::string group = part.name.substr(0, part.name.find('-'));  // 6b of 6b-partition
-    known.insert({part.name, group});
-    for (const std::string& name : part.names()) unknown.erase(name);
-    if (!only.empty() && !contains(only, part.name) && !contains(only, group)) continue;
-    const auto end = std::min(part.options.find(" -- "), part.options.size());
-    std::string node_arguments = part.options.substr(end);
-    part.program = program_of(part, mapped, options.bin_dir);
-    // The built-in table's arguments are for this project's nodes.
-    if (is_built_in && part.program.parent_path() != solutions_directory()) node_arguments.clear();
-    part.options.resize(end);
-    if (options.quick) part.options += " --time-limit 5";  // the last one counts
-    if (options.quick && contains(part.options, "--nemesis"))
-      part.options += " --nemesis-interval 1";
-    part.options += node_arguments;
-    require(names.insert(part.name).second, "two parts are named " + part.name);
+    Part part = parse_part(line);
+    const Words names = part.names();
+    all_names.insert(names.begin(), names.end());
+    if (!options.only.empty() && std::ranges::find_first_of(names, options.only) == names.end())
+      continue;
+    require(std::ranges::count(parts, part.name, &Part::name) == 0,
+            "two parts are named " + part.name);
+    prepare_part(options, part);
     parts.push_back(part);
   }
-  for (const std::string& word : only) require(known.contains(word), "no such part: " + word);
-  for (const auto& [name, file] : unknown) require(false, "--program: no such part: " + name);
-  require(!names.empty(), options.table + " has no tests");
+  for (const std::string& name : options.only)
+    require(all_names.contains(name), "no such part: " + name);
+  for (const std::string& word : options.programs)
+    require(contains(word, "=") && all_names.contains(word.substr(0, word.find('='))),
+            fmt::format("--program {}: expected a part and a file, such as 3c=./broadcast", word));
+  require(!parts.empty(), options.table + " has no tests");
   return parts;
 }
 
-/// Runs a shell command to its end. If this process is interrupted, so is the command.
+/// Runs a shell command and waits for it. An interrupt of this process also ends the command.
 void run_command(const std::string& command) {
   ChildProcess shell([&] { return execl("/bin/sh", "sh", "-c", command.c_str(), nullptr); });
   while (!shell.has_exited() && !is_interrupted()) std::this_thread::sleep_for(20ms);
@@ -163,7 +155,7 @@ void run_command(const std::string& command) {
   throw Interrupted();
 }
 
-/// Runs a part and returns its row of the table.
+/// Runs a part and returns the fields of its row that depend on the results.
 Json run_part(const Part& part, const SuiteOptions& options, const fs::path& directory) {
   const fs::path store = directory / part.name, output = store / "output.txt";
   fs::create_directories(store);
@@ -171,23 +163,20 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& dir
   std::string command =
       fmt::format("exec {} test --seed 1 --store {}", shell_word(executable_path().string()),
                   shell_word(store.string()));
-  if (is_maelstrom)  // it writes store/ in the directory where it runs
+  if (is_maelstrom)  // it writes store/ into its working directory
     command = fmt::format("cd {} && exec {} test", shell_word(store.string()),
                           shell_word(options.maelstrom));
   if (options.simulate) command += " --simulate";
   if (!part.program.empty()) command += " --bin " + shell_word(part.program);
-  command += fmt::format(" {} >{} 2>&1", part.options, shell_word(output.string()));
+  run_command(fmt::format("{} {} >{} 2>&1", command, part.options, shell_word(output.string())));
+
   const fs::path latest = store / (is_maelstrom ? "store/latest" : "latest");
-  run_command(command);
   if (!fs::exists(latest)) throw std::runtime_error(trimmed(read_file(output)));
   const fs::path test = fs::canonical(latest);
-  Json results;
+  Json results = is_maelstrom ? read_maelstrom_run(test).results : read_results(test);
   if (is_maelstrom) {
     write_report(test);
-    results = read_maelstrom_run(test).results;
     results["valid"] = results["maelstrom"]["valid"];
-  } else {
-    results = read_results(test);
   }
   Json row = row_of(results, part.limits);
   row["notes"] = results.value("notes", Json::array());
@@ -195,19 +184,7 @@ Json run_part(const Part& part, const SuiteOptions& options, const fs::path& dir
   return row;
 }
 
-/// The part's row of the table, without results.
-Json empty_row(const Part& part) {
-  const std::string why =
-      part.can_run()
-          ? ""
-          : fmt::format("no program was found; name one with --program {}=FILE", part.name);
-  return {{"name", part.name},       {"title", part.title},
-          {"options", part.options}, {"program", part.program.filename().string()},
-          {"verdict", "not run"},    {"why", why},
-          {"figures", Json::array()}};
-}
-
-void print(const Json& row) {
+void print_row(const Json& row) {
   const auto text = [&](const char* field) { return row[field].get<std::string>(); };
   std::cout << fmt::format("{:15}{:11}{:19} {}\n", text("name"), text("verdict"), text("program"),
                            figures_text(row));
@@ -217,83 +194,85 @@ void print(const Json& row) {
   std::cout << std::flush;
 }
 
-/// Runs parts, prints a line for each, and fills the rows of the table. Parts without a time
-/// limit run in parallel, the others alone. A part that missed only a time limit or its
-/// availability while the machine was busy runs again, alone.
-void run_parts(const std::vector<Part>& parts, const SuiteOptions& options,
-               const fs::path& directory, std::vector<Json>& rows) {
-  std::vector<std::vector<std::size_t>> rounds(1);
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    if (!parts[i].can_run()) {
-      if (!options.json) print(rows[i]);
-      continue;
+/// Whether the part needs the machine to itself. Other parts could make it miss a time limit,
+/// unless its program is one of this project's solutions, which need little CPU time.
+bool must_run_alone(const Part& part, const SuiteOptions& options) {
+  const auto is_time = [](const Limit& limit) { return !limit.first.ends_with("/op"); };
+  if (!options.maelstrom.empty()) return true;
+  return !options.simulate && !part.uses_our_solution() &&
+         std::ranges::any_of(part.limits, is_time);
+}
+
+/// Runs the parts, in parallel where possible, and fills in and prints their rows. A part that
+/// missed only a time limit or its availability on a busy machine runs once more, alone.
+void run_parts(std::vector<Part>& parts, const SuiteOptions& options, const fs::path& directory) {
+  std::vector<std::vector<Part*>> rounds(1);
+  for (Part& part : parts) {
+    if (!part.can_run()) {
+      if (!options.json) print_row(part.row);
+    } else if (must_run_alone(part, options)) {
+      rounds.push_back({&part});
+    } else {
+      rounds[0].push_back(&part);
     }
-    const bool is_timed = std::ranges::any_of(
-        parts[i].limits, [](const auto& limit) { return !limit.first.ends_with("/op"); });
-    if (!options.maelstrom.empty() || (is_timed && !options.simulate))
-      rounds.push_back({i});
-    else
-      rounds[0].push_back(i);
   }
-  std::set<std::size_t> repeated;
+  const std::size_t first_runs = rounds.size();
   ProgressLine progress;
-  for (std::size_t round = 0; round < rounds.size(); ++round) {
-    const std::vector<std::size_t> indices = rounds[round];
+  for (std::size_t number = 0; number < rounds.size(); ++number) {
+    const std::vector<Part*> round = rounds[number];
     const auto run = [&](std::uint64_t job) {
-      // Programs take most of their CPU time when they start.
+      // Stagger the starts, when programs use the most CPU time.
       if (!options.simulate) std::this_thread::sleep_for(job * 500ms);
-      return run_part(parts[indices[job]], options, directory);
+      return run_part(*round[job], options, directory);
     };
-    const auto keep = [&](std::uint64_t job, const JobResult& result) {
-      const std::size_t i = indices[job];
-      Json row = empty_row(parts[i]);
-      row.update(result.error.empty() ? result.value
-                                      : Json{{"verdict", "failed"}, {"why", result.error}});
-      if (row.value("may-repeat", false) && repeated.insert(i).second) {
-        rounds.push_back({i});
+    const auto record = [&](std::uint64_t job, const JobResult& result) {
+      Json row =
+          result.error.empty() ? result.value : Json{{"verdict", "failed"}, {"why", result.error}};
+      if (number >= first_runs) {
+        row["why"] = "(second run: the machine was busy in the first) " + row.value("why", "");
+      } else if (row.value("may-repeat", false)) {
+        rounds.push_back({round[job]});
         return true;
       }
-      if (repeated.contains(i))
-        row["why"] =
-            "(second run: the machine was busy in the first) " + row["why"].get<std::string>();
-      rows[i] = row;
+      round[job]->row.update(row);
       progress.clear();
-      if (!options.json) print(row);
+      if (!options.json) print_row(round[job]->row);
       return true;
     };
     const auto show_progress = [&] {
       std::string names;
-      for (const std::size_t i : indices)
-        if (rows[i]["verdict"] == "not run") names += " " + parts[i].name;
+      for (const Part* part : round)
+        if (part->row["verdict"] == "not run") names += " " + part->name;
       progress.show("running" + names);
     };
-    run_jobs(indices.size(),
-             options.simulate ? processor_count() : static_cast<unsigned>(indices.size()), run,
-             keep, show_progress);
+    const auto workers = options.simulate ? processor_count() : static_cast<unsigned>(round.size());
+    run_jobs(round.size(), workers, run, record, show_progress);
   }
 }
 
-int run(const SuiteOptions& options) {
-  const std::vector<Part> parts = read_parts(options);
+int run_suite(const SuiteOptions& options) {
+  std::vector<Part> parts = read_parts(options);
   Store store(options.store, "suite");
-  for (const std::string& failure : store.failures()) throw std::runtime_error(failure);
-  std::vector<Json> rows;
-  for (const Part& part : parts) rows.push_back(empty_row(part));
+  if (print_failures(store)) return exit_failure;
   catch_interrupts();
   try {
-    run_parts(parts, options, fs::canonical(store.directory()), rows);
-  } catch (const Interrupted&) {  // the page has what is there
+    run_parts(parts, options, fs::canonical(store.directory()));
+  } catch (const Interrupted&) {  // the page still shows the parts that have finished
   }
-  std::map<std::string, int> count;
-  for (const Json& row : rows) ++count[row["verdict"]];
+  Json rows = Json::array();
+  std::map<std::string, int> count;  // by verdict
+  for (const Part& part : parts) {
+    rows.push_back(part.row);
+    ++count[part.row["verdict"]];
+  }
   const std::string name =
       options.table.empty() ? "Gossip Glomers" : fs::path(options.table).stem().string();
   const std::string title =
       fmt::format("{}: {} of {} parts pass", name, count["valid"], parts.size());
-  const std::string how = options.simulate            ? "virtual time, "
-                          : options.maelstrom.empty() ? ""
-                                                      : "the real Maelstrom, ";
-  const Json table = {{"title", title}, {"subtitle", how + build_text()}, {"rows", rows}};
+  std::string subtitle = build_text();
+  if (options.simulate) subtitle += ", virtual time";
+  if (!options.maelstrom.empty()) subtitle += ", run by the real Maelstrom";
+  const Json table = {{"title", title}, {"subtitle", subtitle}, {"rows", rows}};
   write_table(store.directory(), table);
   const std::string page = (store.directory() / "index.html").string();
   std::cout << (options.json ? json_text(table, 2) : title + "\npage  " + page) << '\n';
@@ -307,30 +286,30 @@ int run(const SuiteOptions& options) {
 
 int suite_command(const Arguments& line) {
   SuiteOptions options;
-  const auto given = line.parse(
-      {{"bin-dir", &options.bin_dir,
-        "directory with your programs: broadcast, unique_ids.py, maelstrom-kafka, ..."},
-       {"program", &options.programs,
-        "the program of a part or a challenge, if its name does not say: 3c=./gossip,5=./log"},
-       {"only", &options.only, "run only these parts, comma-separated: 3d,5c"},
-       {"quick", &options.quick, "send requests for only 5 s in each part"},
-       {"simulate", &options.simulate, "run the nodes in virtual time"},
-       {"maelstrom", &options.maelstrom,
-        "run the tests with the real Maelstrom: its directory, or its script"},
-       {"json", &options.json, "print the table as JSON"},
-       store_flag(options.store)},
-      &options.table);
+  const auto given =
+      line.parse({{"bin-dir", &options.bin_dir,
+                   "directory of your programs, with names such as broadcast or unique_ids.py"},
+                  {"program", &options.programs,
+                   "assign programs to parts or challenges: 3c=./gossip,5=./log"},
+                  {"only", &options.only, "run only these parts, comma-separated: 3d,5c"},
+                  {"quick", &options.quick, "send requests for only 5 s in each part"},
+                  {"simulate", &options.simulate, "run the nodes in virtual time"},
+                  {"maelstrom", &options.maelstrom,
+                   "run the tests with the real Maelstrom, given its directory or script"},
+                  {"json", &options.json, "print the table as JSON"},
+                  store_flag(options.store)},
+                 &options.table);
   if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();
   for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
     require(path.empty() || path == solutions_directory() || fs::exists(path),
-            "there is no " + path);
+            path + " does not exist");
   require(!options.simulate || options.maelstrom.empty(),
-          "--simulate and --maelstrom exclude each other");
-  if (!options.maelstrom.empty()) {  // its script looks for files beside itself
+          "--simulate cannot be combined with --maelstrom");
+  if (!options.maelstrom.empty()) {  // its script looks for files in its own directory
     const fs::path program = fs::canonical(options.maelstrom);
     options.maelstrom = fs::is_directory(program) ? program / "maelstrom" : program;
   }
-  return run(options);
+  return run_suite(options);
 }
 
 }  // namespace eddy
