@@ -11,7 +11,7 @@
 namespace eddy {
 namespace {
 
-/// "0-4,9,17", or "none"
+/// Returns "0-4,9,17", or "none".
 std::string ranges_text(const OperationNumbers& numbers) {
   std::string text;
   for (std::size_t i = 0; i < numbers.size(); ++i) {
@@ -44,7 +44,7 @@ OperationNumbers parse_ranges(const Flag& flag, const std::string& text) {
     const auto last =
         dash == std::string::npos ? first : parse_number<std::size_t>(flag, range.substr(dash + 1));
     require(first <= last && (numbers.empty() || numbers.back() < first),
-            fmt::format("the numbers in '{}' must rise", text));
+            fmt::format("the numbers in '{}' must be increasing", text));
     for (std::size_t number = first; number <= last; ++number) numbers.push_back(number);
   }
   return numbers;
@@ -81,7 +81,7 @@ void parse(const Flag& flag, const std::string& text, T& value) {
   }
 }
 
-/// The option that a word such as --rate or -w names.
+/// Finds the flag for a word such as --rate or -w.
 const Flag& flag_named(const std::string& word, const std::vector<Flag>& flags) {
   Words names;
   for (const Flag& flag : flags) {
@@ -112,7 +112,7 @@ std::string Flag::text() const {
   if (json.is_null() || json == false) return "";
   if (json.is_string()) return json;
   if (json.is_array()) return joined<Words>(json, ",");
-  const std::string text = json.dump();  // the shortest text that gives the same number again
+  const std::string text = json.dump();  // the shortest text that round-trips
   return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
 }
 
@@ -127,11 +127,11 @@ void Flag::set(const std::string& text) const {
 std::set<std::string> parse_flags(const Words& words, const std::vector<Flag>& flags,
                                   std::string* operand) {
   std::set<std::string> given;
-  std::set<const Words*> lists;  // that have a value; two flags may set the same one
+  std::set<const Words*> seen_lists;  // two flags may set the same list
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     if (word.size() < 2 || word[0] != '-') {
-      require(operand != nullptr, "not expected: " + word);
+      require(operand != nullptr, "unexpected argument: " + word);
       *std::exchange(operand, nullptr) = word;
       continue;
     }
@@ -146,8 +146,8 @@ std::set<std::string> parse_flags(const Words& words, const std::vector<Flag>& f
       text = words[i];
     given.insert(flag.name);
     auto* const* const list = std::get_if<Words*>(&flag.variable);
-    const bool has_begun = list && !lists.insert(*list).second;
-    flag.set(has_begun ? flag.text() + ',' + text : text);
+    const bool appends = list && !seen_lists.insert(*list).second;
+    flag.set(appends ? flag.text() + ',' + text : text);
   }
   return given;
 }

@@ -21,29 +21,29 @@ struct Flag {
   std::string name;  ///< without dashes
   Variable variable;
   std::string help;
-  double min = 0;  ///< of a number
+  double min = 0;  ///< `min` and `max` apply to numbers
   double max = 1e9;
-  Words choices = {};  ///< empty: any text
+  Words choices = {};  ///< the allowed values; if empty, any value is allowed
   char letter = 0;     ///< 'w' for -w
-  /// Converts each word of the value first, and may throw std::invalid_argument.
+  /// If set, converts each word of the value. May throw std::invalid_argument.
   std::string (*convert)(const std::string& word) = nullptr;
 
   bool is_boolean() const { return std::holds_alternative<bool*>(variable); }
-  /// The variable's value; null if it is not set.
+  /// Returns the variable's value, or null if it is not set.
   Json value() const;
-  /// The same as on a command line: "0.5", "kill,pause". Empty if it is not set.
+  /// Returns the value in command-line syntax ("0.5", "kill,pause"), or "" if it is not set.
   std::string text() const;
   /// Sets the variable. Throws std::invalid_argument with a message for the user.
   void set(const std::string& text) const;
 };
 
-/// Sets the variables of the options that a command line has, and returns the names of these. Of
-/// several values the last one counts, but lists are joined. The word that is no option sets
-/// `operand`, if there may be one. Throws std::invalid_argument with a message for the user.
+/// Parses a command line, sets the flags' variables, and returns the names of the flags that were
+/// given. If a flag is repeated, the last value wins, but lists are concatenated. One positional
+/// argument is allowed if `operand` is not null. Throws std::invalid_argument.
 std::set<std::string> parse_flags(const Words& words, const std::vector<Flag>& flags,
                                   std::string* operand = nullptr);
 
-/// The options with their defaults, for --help. Those without a help text are left out.
+/// Formats the flags and their defaults for --help. Omits flags without a help text.
 std::string describe(const std::vector<Flag>& flags);
 
 }  // namespace eddy
