@@ -109,6 +109,12 @@ use("broadcast-valid", "filters hide messages", async (page) => {
   assert.equal(await shown(), all);
 });
 
+use("broadcast-valid", "a figure and its details are on separate lines", async (page) => {
+  const [value, details] = await page.locator(".figures > div").first().locator("dd")
+      .evaluateAll((all) => all.map((each) => each.getBoundingClientRect().toJSON()));
+  assert.ok(value.bottom <= details.top + 1);
+});
+
 use("broadcast-smallest", "the first line says why values are lost", async (page) => {
   assert.match(await page.locator(".cause").first().textContent(), /nodes sent nothing to each other/);
 });
