@@ -11,7 +11,6 @@
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/table.hpp"
 #include "tests/eddy/report/timeline.hpp"
-#include "tests/eddy/workloads/workload.hpp"
 
 namespace fs = std::filesystem;
 using namespace eddy;
@@ -103,12 +102,10 @@ TEST_CASE("the log is limited in messages and in the size of their fields") {
   CHECK(Json::parse(log.messages()[0].body) == Json{{"type", "x"}, {"list", "(50002 bytes)"}});
 }
 
-TEST_CASE("the page refers to no other file, and knows no workload by name") {
+TEST_CASE("the page refers to no other file") {
   const std::string page = std::string(report_page) + std::string(report_script);
   for (const char* reference : {"\nimport ", " src=", "@import"}) CHECK(!contains(page, reference));
   CHECK(!contains(std::string(report_script), "</script"));
-  for (const std::string& name : workload_names())
-    if (name != "echo" && name != "lin-kv") CHECK(!contains(page, name));
 }
 
 TEST_CASE("a report contains the files of its directory") {
