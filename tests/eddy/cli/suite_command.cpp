@@ -139,8 +139,9 @@ std::vector<Part> read_parts(const SuiteOptions& options) {
   for (const std::string& name : options.only)
     require(all_names.contains(name), "no such part: " + name);
   for (const std::string& word : options.programs)
-    require(contains(word, "=") && all_names.contains(word.substr(0, word.find('='))),
-            fmt::format("--program {}: expected a part and a file, such as 3c=./broadcast", word));
+    require(
+        word[0] != '=' && contains(word, "=") && all_names.contains(word.substr(0, word.find('='))),
+        fmt::format("--program {}: expected a part and a file, such as 3c=./broadcast", word));
   require(!parts.empty(), options.table + " has no tests");
   return parts;
 }

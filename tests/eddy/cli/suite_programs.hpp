@@ -5,11 +5,10 @@
 
 namespace eddy {
 
-/// Finds the program for a part of a suite by the names of the executable files in a directory,
-/// whatever their language and their author's naming: `grow-only-counter`, `kafka_log.py`,
-/// `3c-broadcast`, `challenge4`. A program for this very part comes first, then one for all parts
-/// of the challenge, then one for a later part. One for an earlier part is never used. Returns an
-/// absolute path, or an empty one.
+/// Returns the absolute path of the executable in `directory` whose name best matches a part of a
+/// suite, or an empty path. Recognizes names such as `grow-only-counter`, `kafka_log.py`,
+/// `3c-broadcast` and `challenge4`. Prefers a program for exactly this part, then one for the whole
+/// challenge, then one for a later part. Never returns a program for an earlier part.
 std::filesystem::path find_program(const std::filesystem::path& directory, const std::string& part,
                                    const std::string& workload);
 
