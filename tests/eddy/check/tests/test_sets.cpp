@@ -80,5 +80,5 @@ TEST_CASE("strange reads of a set are strict-only") {
   for (const char* kind : {"repeated", "failed-but-read"}) CHECK(result.count(kind) == 1);
   CHECK(strict_only_kinds(result).size() == 3);  // and a value that nobody added
   CHECK(check_set(one_add().read(1, nullptr).read(1, {7})).count("null-list") == 1);
-  CHECK_THROWS_AS(check_set(Script().read(0, 5)), OpError);
+  CHECK_THROWS_AS(check(broadcast_checker(), Script().read(0, 5).history()), OpError);
 }
