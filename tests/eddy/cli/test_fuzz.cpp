@@ -50,6 +50,14 @@ TEST_CASE("fuzz uses only the listed faults, and passes arguments on to the node
   CHECK(eddy.run(fuzz + " -w echo --nemesis meteor") == 254);
 }
 
+TEST_CASE("a targeted test with pauses does not blame a node for a late reply") {
+  CommandLine eddy;
+  const std::string test =
+      "test -w echo --simulate --seed 1 --strict --targeted --no-shrink --bin " EDDY_BROKEN_NODE;
+  CHECK(eddy.run(test + " --nemesis pause -- --bug late-reply") == 0);
+  CHECK(eddy.run(test + " --nemesis slow -- --bug late-reply") == 1);
+}
+
 TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {
   CommandLine eddy;
   CHECK(eddy.run("fuzz -w echo --seed 1 --time 0.05") == 0);

@@ -146,6 +146,24 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   CHECK(trials.size() <= 20);
 }
 
+TEST_CASE("a process draws the same random numbers for an operation if others are removed") {
+  if (!why_not_traced("/bin/sh").empty()) return;
+  TestOptions options = failing("g-counter", "");
+  options.bin = STRANGERS "/uuid_ids.py";
+  options.node_arguments = {};
+  const auto last_uuid = [&](const Numbers& operations) {
+    options.operations = operations;
+    Json uuid;
+    const auto observe = [&](const NetworkEvent& event) {
+      if (event.message.dest == "seq-kv") uuid = event.message.body["msg_id"];
+    };
+    run_trial(options, {.on_network_event = observe});
+    REQUIRE(uuid.is_string());
+    return uuid;
+  };
+  CHECK(last_uuid({1, 2, 3, 4, 5, 20, 30, 40, 50}) == last_uuid({20, 30, 40, 50}));
+}
+
 TEST_CASE("an interrupt ends shrinking, and the smallest test so far stays") {
   const TestOptions options = failing("broadcast", "dropped-value");
   const Trial failed = run_trial(options);

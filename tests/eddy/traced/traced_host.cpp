@@ -30,6 +30,7 @@ class TracedHost : public ProcessHost {
   void pause() override { node_.paused = true; }
   void resume() override { node_.paused = false; }
   void set_clock_rate(double rate) override { node_.clock.set_rate(rate, tracer_.now()); }
+  void reseed(Random random) override { node_.random = random; }
   std::vector<std::string> lose_unsynced() override {
     std::vector<std::string> changed;
     node_.use_disk([&](Disk& disk) { changed = disk.lose_unsynced(node_.random); });
