@@ -30,6 +30,16 @@ int calls = 0;
 static int count() {
   return ++shared_by_nodes::calls;
 }
+#elif defined(LIBRARY)
+extern int library_calls;
+static int count() {
+  return ++library_calls;
+}
+#elif defined(IN_LIBRARY)
+__attribute__((visibility("default"))) int library_calls = 0;
+static int count() {
+  return 0;
+}
 #endif
 
 static int glomers_local_symbol() {

@@ -17,7 +17,7 @@ namespace eddy {
 namespace {
 
 struct ModuleSymbol {
-  enum class Kind { other, imported, variable, exported_variable, thread_local_variable };
+  enum class Kind { other, imported, library, variable, exported_variable, thread_local_variable };
 
   std::string name;
   Kind kind = Kind::other;
@@ -41,7 +41,8 @@ std::string string_at(std::string_view file, std::uint64_t offset) {
 
 std::vector<ModuleSymbol> elf_symbols(std::string_view file) {
   using enum ModuleSymbol::Kind;
-  constexpr unsigned sht_symtab = 2, sht_dynsym = 11, shf_write = 1, shf_tls = 0x400;
+  constexpr unsigned sht_symtab = 2, sht_dynamic = 6, sht_dynsym = 11, dt_needed = 1;
+  constexpr unsigned shf_write = 1, shf_tls = 0x400;
   constexpr unsigned stt_object = 1, stb_local = 0, symbol_size = 24;
   struct Section {
     std::uint32_t name, type;
@@ -56,6 +57,12 @@ std::vector<ModuleSymbol> elf_symbols(std::string_view file) {
 
   std::vector<ModuleSymbol> symbols;
   for (const Section& table : sections) {
+    for (auto at = table.offset; table.type == sht_dynamic && at < table.offset + table.size;
+         at += 16)
+      if (field_at<std::uint64_t>(file, at) == dt_needed)
+        symbols.push_back({string_at(file, sections.at(table.link).offset +
+                                               field_at<std::uint64_t>(file, at + 8)),
+                           library});
     if (table.type != sht_symtab && table.type != sht_dynsym) continue;
     for (auto at = table.offset; at < table.offset + table.size; at += symbol_size) {
       const unsigned info = field_at<std::uint8_t>(file, at + 4);
@@ -142,6 +149,15 @@ bool is_harmless_variable(const std::string& name) {
                              [&](std::string_view each) { return name.starts_with(each); });
 }
 
+/// Whether the shared library is part of the C or C++ runtime, or of a sanitizer.
+bool is_runtime_library(const std::string& file) {
+  static const std::vector<std::string> names = {
+      "libc",      "libm",      "libdl",     "librt",   "libpthread",
+      "libgcc_s",  "libatomic", "libstdc++", "libc++",  "libc++abi",
+      "libunwind", "libasan",   "libubsan",  "libtsan", "libclang_rt"};
+  return file.starts_with("ld-") || contains(names, file.substr(0, file.find('.')));
+}
+
 /// Whether the function works on state of the whole process: a random generator, the environment,
 /// threads, or files.
 bool uses_process_state(const std::string& name) {
@@ -149,7 +165,7 @@ bool uses_process_state(const std::string& name) {
       "rand",     "random", "drand48",  "lrand48",        "mrand48", "setenv",
       "putenv",   "getpid", "fork",     "pthread_create", "open",    "open64",
       "__open_2", "openat", "openat64", "creat",          "creat64", "fopen",
-      "fopen64",  "mkdir",  "mkstemp",  "shm_open"};
+      "fopen64",  "mkdir",  "mkstemp",  "shm_open",       "dlopen"};
   constexpr const char* parts_of_names[] = {"basic_filebuf",  "basic_fstream", "basic_ifstream",
                                             "basic_ofstream", "filesystem",    "_M_start_thread"};
   return contains(functions, name) || std::ranges::any_of(parts_of_names, [&](const char* part) {
@@ -176,6 +192,8 @@ ModuleState module_state(std::string_view file) {
         has_local_symbols || contains(name, "glomers_local_symbol");  // node_main.cpp
     if (kind == imported && uses_process_state(name))
       return {Needs::own_process, fmt::format("uses `{}`", demangled(name))};
+    if (kind == library && is_runtime_library(name)) continue;
+    if (kind == library) return {Needs::own_process, fmt::format("links the library `{}`", name)};
     if (kind == other || kind == imported || is_harmless_variable(name) || name.empty()) continue;
     if (kind == thread_local_variable) return {Needs::own_process, "has thread_local variables"};
     // The dynamic linker may merge exported variables of two copies.

@@ -20,6 +20,10 @@ TEST_CASE("each kind of state in a module is found") {
   CHECK(state_of("THREAD_LOCAL").needs == own_process);
   CHECK(state_of("RAND").needs == own_process);
   CHECK(state_of("SHARED").needs == nothing);
+#ifdef __linux__
+  CHECK(state_of("LIBRARY").needs == own_process);
+  CHECK(contains(state_of("LIBRARY").reason, "libstate_library"));
+#endif
 }
 
 TEST_CASE("a module whose symbols cannot be read is assumed to have static variables") {
