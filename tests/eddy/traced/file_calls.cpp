@@ -23,7 +23,7 @@ constexpr int max_file_calls = 10'000;
 std::optional<std::uint64_t> changed_fd(std::uint64_t call, Registers& r) {
   if (call == SYS_mmap) return r[4];
   if (call == SYS_splice || call == SYS_copy_file_range) return r[2];
-  if (call == SYS_write || call == SYS_writev || is_among(file_changing_calls, call)) return r[0];
+  if (call == SYS_write || call == SYS_writev || contains(file_changing_calls, call)) return r[0];
   return std::nullopt;
 }
 
@@ -113,11 +113,14 @@ void Tracer::update_disk(TracedThread& thread) {
   const std::uint64_t call = thread.syscall;
   thread.node.use_disk([&](Disk& disk) {
     if (std::exchange(thread.changes_file, false)) record_change(thread, disk);
-    if (call == SYS_fsync || call == SYS_fdatasync) disk.sync(fd_path(thread, r[0]));
-    if (call == SYS_sync || call == SYS_syncfs) disk.sync_all();
-    if (call == SYS_msync && r[2] & MS_SYNC)
+    const bool syncs_one = call == SYS_fsync || call == SYS_fdatasync;
+    const bool syncs_all = call == SYS_sync || call == SYS_syncfs;
+    if (syncs_one) disk.sync(fd_path(thread, r[0]));
+    if (syncs_all) disk.sync_all();
+    thread.node.syncs_names |= syncs_all || (syncs_one && fs::is_directory(fd_path(thread, r[0])));
+    if (call == SYS_msync && r[2] & MS_SYNC && r[0] % getpagesize() == 0)  // or it is invalid
       sync_mappings(thread, disk, static_cast<off_t>(r[0]), static_cast<off_t>(r[1]));
-    if (call == SYS_open || call == SYS_openat || is_among(truncating_calls, call)) disk.truncate();
+    if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call)) disk.truncate();
   });
 }
 

@@ -49,6 +49,9 @@ class TracedHost : public ProcessHost {
       return node_.nondeterminism + ", so the same seed may give another run";
     if (node_.was_slowed_down)
       return "printed without a pause, so eddy slowed it down: leave out --simulate for full speed";
+    if (std::error_code error; node_.disk && !node_.syncs_names && !is_empty(folder(), error))
+      return "never synced a directory: POSIX lets a power failure remove even its synced files, "
+             "but eddy keeps them, as ext4 does";
     return ProcessHost::note();
   }
 
