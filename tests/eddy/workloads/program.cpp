@@ -173,6 +173,12 @@ std::shared_ptr<const Requests> requests_of(const Words& command, std::size_t co
   return requests;
 }
 
+/// Whether a field of a reply repeats that of the request, apart from filling in its nulls.
+bool repeats_request(const Json& asked, const Json& replied) {
+  if (!asked.is_array() || !replied.is_array()) return asked.is_null() || asked == replied;
+  return std::equal(asked.begin(), asked.end(), replied.begin(), replied.end(), repeats_request);
+}
+
 /// The value of an operation that succeeded has the fields of both the request and the reply, so
 /// that a checker rarely needs more than this one op.
 void program_client(const Invocation& invocation, ClientPort& port, Done done) {
@@ -181,6 +187,12 @@ void program_client(const Invocation& invocation, ClientPort& port, Done done) {
     Json all = value.is_null() ? Json::object() : value;
     all.update(reply);
     for (const char* const name : {"type", "msg_id", "in_reply_to"}) all.erase(name);
+    for (const auto& [name, replied] : all.items()) {
+      if (!value.contains(name) || repeats_request(value[name], replied)) continue;
+      const std::string reason =
+          fmt::format("field '{}' differs from the request's, {}", name, quote(value[name]));
+      return done({OpType::info, value, Json::array({malformed_reply, reason, quote(reply)})});
+    }
     done({OpType::ok, all.empty() ? Json() : all});
   });
 }
