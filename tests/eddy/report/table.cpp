@@ -69,7 +69,7 @@ Json row_of(const Json& results, const Limits& limits) {
   if (verdict != "failed")
     for (const auto& [figure, limit] : limits) add(figure, limit);
   const bool misses_count = std::any_of(figures.begin(), figures.end(), [](const Json& figure) {
-    return figure["name"] == "msgs/op" && figure["kept"] == false;
+    return figure["name"].get<std::string>().ends_with("/op") && figure["kept"] == false;
   });
   const bool only_slow = !misses_count && (verdict == "over limit" || only_unavailable(results));
   if (verdict == "over limit") {

@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {parseJson} from "../page/load.js";
+import {gzipSync} from "node:zlib";
+import {loadRun, parseJson} from "../page/load.js";
 import {Fold, View, foldOf} from "../page/time.js";
 
 /** A run with operations and messages, [begin, end] each. */
@@ -50,4 +51,10 @@ test("integers beyond 2^53 stay exact", {skip: !JSON.rawJSON && "this Node.js ha
   const text = '{"a":[9007199254740993,-12345678901234567890,1,2.5],"b":"9007199254740993"}';
   assert.equal(parseJson(text).a[0], 9007199254740993n);
   assert.equal(JSON.stringify(parseJson(text)), text);
+});
+
+test("characters that could disguise a node's text are spelled out", async () => {
+  const textContent = gzipSync(JSON.stringify({why: "a\u009b\u202eb"})).toString("base64");
+  globalThis.document = {getElementById: (id) => /results|links/.test(id) && {textContent, remove() {}}};
+  assert.equal((await loadRun()).results.why, "a\\u009b\\u202eb");
 });
