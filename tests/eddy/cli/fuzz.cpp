@@ -136,8 +136,8 @@ int fuzz_command(const Arguments& line) {
                      !arguments.no_shrink);
     return exit_invalid;
   }
-  if (result.passed > result.inconclusive) return exit_valid;
-  std::cout << "verdict     unknown: in most tests the faults left too little to judge. Choose "
+  if (result.is_conclusive()) return exit_valid;
+  std::cout << "verdict     unknown: in too many tests the faults left too little to judge. Choose "
                "fewer with --nemesis\n";
   return exit_unknown;
 }

@@ -2,6 +2,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/cli/test_command_line_runner.hpp"
+#include "tests/eddy/search/fuzz.hpp"
 #include "tests/eddy/traced/traced_loop.hpp"
 #include "tests/text.hpp"
 
@@ -56,6 +57,26 @@ TEST_CASE("a targeted test with pauses does not blame a node for a late reply") 
       "test -w echo --simulate --seed 1 --strict --targeted --no-shrink --bin " EDDY_BROKEN_NODE;
   CHECK(eddy.run(test + " --nemesis pause -- --bug late-reply") == 0);
   CHECK(eddy.run(test + " --nemesis slow -- --bug late-reply") == 1);
+}
+
+TEST_CASE("fuzz does not count faults without effect as covered") {
+  CommandLine eddy;
+  CHECK(eddy.run("fuzz -w echo --seed 1 --seeds 8 --nemesis partition,services,skew") == 0);
+  CHECK(contains(eddy.output(), " skew\nnot tried   partition"));
+  CHECK(contains(eddy.output(), "slow, services, pause"));
+}
+
+TEST_CASE("fuzz tolerates only a few inconclusive tests") {
+  const auto is_conclusive = [](unsigned passed, unsigned inconclusive) {
+    FuzzResult result;
+    result.passed = passed;
+    result.inconclusive = inconclusive;
+    return result.is_conclusive();
+  };
+  CHECK(is_conclusive(7, 3));
+  CHECK(is_conclusive(900, 100));
+  CHECK_FALSE(is_conclusive(0, 1));
+  CHECK_FALSE(is_conclusive(80, 20));
 }
 
 TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {

@@ -42,7 +42,7 @@ Json run_fuzz_test(const TestOptions& test) {
   const Trial trial = run_trial(test);
   if (!trial.results.passed()) return trial.results.is_inconclusive() ? "inconclusive" : "failed";
   Words faults;
-  for (const FaultSpan& span : fault_spans(trial.history)) faults.push_back(span.kind->name);
+  for (const FaultSpan& span : effective_faults(trial)) faults.push_back(span.kind->name);
   return {{"load_s", glomers::to_ms(trial.main_phase) / 1000},
           {"operations", trial.traffic.operations},
           {"ok", sum_of(trial.results.stats).ok},

@@ -41,7 +41,12 @@ struct FuzzResult {
   std::uint64_t ok_operations = 0;
   std::uint64_t messages = 0;
   std::set<int> node_counts;
-  std::map<std::string, std::uint64_t> faults;  ///< how many times each began
+  std::map<std::string, std::uint64_t> faults;  ///< how many times each took effect
+
+  /// Tolerates more than a sweep does, as up to 5 % of the drawn tests are too harsh for any node.
+  bool is_conclusive() const {
+    return inconclusive < passed && inconclusive <= 3 + (passed + inconclusive) / 10;
+  }
 };
 
 /// Runs tests in parallel until one fails or a limit is reached. Calls back after each test, and

@@ -13,13 +13,18 @@ namespace eddy {
 SweepResult sweep(const TestOptions& test, const SweepOptions& options,
                   const std::function<void(const SweepResult&)>& on_progress) {
   SweepResult result;
+  Words idle_faults = test.faults;
   const auto run_seed = [&](std::uint64_t number) -> Json {
     TestOptions one = test;
     one.seed += number;
     const Trial trial = run_trial(one);
     const Results& results = trial.results;
+    Words faults = impossible_faults(test);  // these have a note already
+    for (const FaultSpan& span : effective_faults(trial)) faults.push_back(span.kind->name);
     if (results.passed())
-      return {{"notes", trial.node_notes}, {"strict-only", strict_only_notes(results)}};
+      return {{"notes", trial.node_notes},
+              {"strict-only", strict_only_notes(results)},
+              {"faults", faults}};
     if (results.is_inconclusive()) return "inconclusive";
     return {joined(results.anomalies(), ", ") + results.failure, why(results)};
   };
@@ -30,6 +35,9 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
     if (notes)
       for (const auto& [kind, note] : job.value["strict-only"].items())
         result.strict_only.emplace(kind, fmt::format("seed {}: {}", seed, note.get<std::string>()));
+    if (notes)
+      for (const Json& fault : job.value["faults"])
+        std::erase(idle_faults, fault.get<std::string>());
     if (notes)
       ++result.passed;
     else if (job.value == "inconclusive")
@@ -46,6 +54,10 @@ SweepResult sweep(const TestOptions& test, const SweepOptions& options,
   } catch (const Interrupted&) {
     result.interrupted = true;
   }
+  if (result.failed.empty() && result.passed > 0 && !idle_faults.empty())
+    result.notes.push_back(fmt::format(
+        "--nemesis {} did nothing in any seed that passed: no node or message was affected",
+        joined(idle_faults, ", ")));
   auto& inconclusive = result.inconclusive;
   std::ranges::sort(inconclusive);
   const std::uint64_t allowed =
