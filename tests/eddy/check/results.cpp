@@ -36,9 +36,10 @@ void count_strict_only(CheckResult& result) {
 
 }  // namespace
 
-/// Crashes are never ok, and a user's workload may have requests that must be refused.
-bool has_success(const std::string& f, const OperationStats& stats) {
-  return stats.ok > 0 || stats.refused > 0 || f == "crash";
+bool has_success(const Results& results, const std::string& f) {
+  const OperationStats& stats = results.stats.at(f);
+  // In the built-in workloads, `crash` restarts a client and never succeeds.
+  return stats.ok > 0 || stats.refused > 0 || (f == "crash" && !results.is_custom);
 }
 
 CheckResult check_replies(const History& history) {
@@ -52,10 +53,10 @@ CheckResult check_replies(const History& history) {
   return result;
 }
 
-CheckResult check_stats(const History& history, const StatsByF& stats) {
+CheckResult check_stats(const History& history, const Results& results) {
   CheckResult result;
-  for (const auto& [f, each] : stats)
-    if (!has_success(f, each))
+  for (const auto& [f, each] : results.stats)
+    if (!has_success(results, f))
       result.add("stats", Sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
                                    errors_of(history, f)));
   return result;
@@ -100,10 +101,11 @@ void conclude(const History& history, bool strict, Results& results) {
   results.explanations = explain(history, results);
 }
 
-Results check_workload(const Checker& checker, const History& history,
+Results check_workload(const Checker& checker, const History& history, const History& promised,
                        const CheckOptions& options) {
   Results results;
-  results.workload = check(checker, history, options);
+  results.is_custom = checker.is_custom;
+  results.workload = check(checker, promised, options);
   results.stats = operation_stats(history);
   if (checker.is_custom) count_refusals(history, results.stats);
   return results;
@@ -111,10 +113,10 @@ Results check_workload(const Checker& checker, const History& history,
 
 Results check_history(const Checker& checker, const History& history, const CheckOptions& options,
                       bool strict) {
-  Results results = check_workload(checker, history, options);
+  Results results = check_workload(checker, history, history, options);
   if (strict) check_end(history, glomers::never, results.workload);
   if (strict)
-    results.others = {{"stats", check_stats(history, results.stats)},
+    results.others = {{"stats", check_stats(history, results)},
                       {"malformed-replies", check_replies(history)}};
   conclude(history, strict, results);
   return results;
@@ -143,6 +145,9 @@ bool Results::is_inconclusive() const {
   static const std::set<std::string> little = {"stats", "nothing-stable",
                                                "empty-transaction-graph"};
   const std::set<std::string> kinds = anomalies();
+  // A custom checker may give its findings any name.
+  for (const Explanation& each : explanations)
+    if (each.part == "workload" && is_custom) return false;
   return faults_explain && !kinds.empty() &&
          std::includes(little.begin(), little.end(), kinds.begin(), kinds.end());
 }
@@ -164,8 +169,8 @@ Json to_json(const Results& results) {
   json["stats"]["by-f"] = Json::object();
   json["latencies"] = Json::object();
   for (const auto& [f, stats] : results.stats) {
-    json["stats"]["by-f"][f] = counts_json(stats, has_success(f, stats));
-    if (!has_success(f, stats)) json["stats"]["valid"] = false;
+    json["stats"]["by-f"][f] = counts_json(stats, has_success(results, f));
+    if (!has_success(results, f)) json["stats"]["valid"] = false;
     if (stats.ok > 0)
       json["latencies"][f] = {{"count", stats.ok},
                               {"p50", stats.p50_ms},

@@ -34,6 +34,7 @@ struct Results {
   std::vector<Explanation> explanations;      ///< why the verdict is not valid
   bool passes_maelstrom = true;               ///< whether Maelstrom would call the test valid
   bool faults_explain = false;                ///< each kind of operation that never succeeded
+  bool is_custom = false;                     ///< see Checker::is_custom
   std::vector<std::string> notes;             ///< sentences without a full stop
 
   StatsByF stats;
@@ -62,12 +63,14 @@ Results check_history(const Checker& checker, const History& history, const Chec
 // The steps of check_history(), for callers that know more than the history and add their own
 // parts.
 
-/// Runs the workload's checker and counts the operations. Sets no verdict.
-Results check_workload(const Checker& checker, const History& history, const CheckOptions& options);
+/// Counts the operations of `history`, and runs the checker on `promised`: the same history, or the
+/// part of it that the nodes' guarantees cover. Sets no verdict.
+Results check_workload(const Checker& checker, const History& history, const History& promised,
+                       const CheckOptions& options);
 
 /// Some operation of each kind must succeed.
-CheckResult check_stats(const History& history, const StatsByF& stats);
-bool has_success(const std::string& f, const OperationStats& stats);
+CheckResult check_stats(const History& history, const Results& results);
+bool has_success(const Results& results, const std::string& f);
 
 /// No reply may be malformed.
 CheckResult check_replies(const History& history);

@@ -26,13 +26,7 @@ Words idle_faults(const TestOptions& options, const Trial& trial) {
   if (trial.was_directed) return {};
   Words idle = options.faults;
   for (const std::string& fault : impossible_faults(options)) std::erase(idle, fault);
-  for (const FaultSpan& span : fault_spans(trial.history)) {
-    const FaultKind& kind = *span.kind;
-    const bool acts_on_nodes = kind.has(FaultKind::stops) || kind.has(FaultKind::simulated);
-    const bool has_messages =
-        kind.name == "services" ? !trial.traffic.services.empty() : trial.traffic.servers.sent > 0;
-    if (!span.effects.empty() && (acts_on_nodes || has_messages)) std::erase(idle, kind.name);
-  }
+  for (const FaultSpan& span : effective_faults(trial)) std::erase(idle, span.kind->name);
   return idle;
 }
 

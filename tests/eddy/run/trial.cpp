@@ -34,12 +34,11 @@ CheckResult check_availability(const Trial& trial, const StatsByF& stats,
 
 /// Whether there were faults, and they can explain why some kinds of operations never succeeded:
 /// each of those operations ran during a fault or the recovery from it, or was properly refused.
-bool faults_explain(const Trial& trial, const StatsByF& stats) {
-  std::vector<FaultSpan> faults = fault_spans(trial.history);
-  std::erase_if(faults, [](const FaultSpan& fault) { return fault.effects.empty(); });
+bool faults_explain(const Trial& trial, const Results& results) {
+  std::vector<FaultSpan> faults = effective_faults(trial);
   if (trial.was_directed) faults = {{nullptr, 0, trial.main_phase.count()}};
   for (const auto& [invocation, op] : completed_ops(trial.history)) {
-    if (has_success(op.f, stats.at(op.f))) continue;
+    if (has_success(results, op.f)) continue;
     if (op.has_error("key-does-not-exist") || op.has_error("precondition-failed")) continue;
     const std::int64_t since_ns = invocation.time_ns - recovery_time.count(), until_ns = op.time_ns;
     const auto overlaps = [&](const FaultSpan& fault) {
@@ -88,6 +87,18 @@ void add_own_parts(const Trial& trial, std::map<std::string, CheckResult>& parts
 
 }  // namespace
 
+std::vector<FaultSpan> effective_faults(const Trial& trial) {
+  std::vector<FaultSpan> faults = fault_spans(trial.history);
+  std::erase_if(faults, [&](const FaultSpan& fault) {
+    const FaultKind& kind = *fault.kind;
+    const bool acts_on_nodes = kind.has(FaultKind::stops) || kind.has(FaultKind::simulated);
+    const bool has_messages =
+        kind.name == "services" ? !trial.traffic.services.empty() : trial.traffic.servers.sent > 0;
+    return fault.effects.empty() || !(acts_on_nodes || has_messages);
+  });
+  return faults;
+}
+
 Results check_test(const Trial& trial) {
   const TestOptions& options = trial.options;
   const History& history = trial.history;
@@ -99,13 +110,10 @@ Results check_test(const Trial& trial) {
   if (tolerance == glomers::CrashTolerance::survivors && stores_data)
     of_survivors = history_of_survivors(history);
   const History& promised = of_survivors ? *of_survivors : history;
-  Results results = check_workload(checker, promised, {options.consistency_models});
-  // A custom checker may give its findings any name, even that of an inconclusive result.
-  const bool has_custom_findings = checker.is_custom && results.workload.verdict != Verdict::valid;
-  if (of_survivors) results.stats = operation_stats(history);
+  Results results = check_workload(checker, history, promised, {options.consistency_models});
   check_end(history, trial.main_phase + 5s, results.workload);
   results.others = {
-      {"stats", check_stats(history, results.stats)},
+      {"stats", check_stats(history, results)},
       {"availability", check_availability(trial, results.stats, options.availability)}};
   results.passes_maelstrom = !tolerance && worst_verdict(results) == Verdict::valid;
   if (tolerance && trial.first_final && results.workload.count("lost") == 0)
@@ -113,8 +121,7 @@ Results check_test(const Trial& trial) {
         check_crash_tolerance(checker, promised, *trial.first_final);
   add_own_parts(trial, results.others);
   conclude(history, options.strict, results);
-  results.faults_explain =
-      !results.passed() && !has_custom_findings && faults_explain(trial, results.stats);
+  results.faults_explain = !results.passed() && faults_explain(trial, results);
   results.notes = notes(trial, results);
   return results;
 }

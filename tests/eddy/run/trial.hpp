@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/check/results.hpp"
 #include "tests/eddy/cluster/cluster.hpp"
 #include "tests/eddy/run/options.hpp"
@@ -44,6 +45,10 @@ struct Trial {
   /// The indices of both halves of each operation that an explanation names.
   std::set<std::int64_t> mentioned_ops() const;
 };
+
+/// The faults of a test, without those that affected no node, or that apply to messages of a kind
+/// that nobody sent.
+std::vector<FaultSpan> effective_faults(const Trial& trial);
 
 /// Judges a trial that has run to its end.
 Results check_test(const Trial& trial);

@@ -4,6 +4,7 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/search/fuzz.hpp"
 
 using namespace eddy;
 
@@ -48,6 +49,34 @@ TEST_CASE("fuzz uses only the listed faults, and passes arguments on to the node
   CHECK(contains(eddy.output(), " kill\nnot tried   partition"));
   CHECK(eddy.run(fuzz + " -w echo -- --bug exit") == 1);
   CHECK(eddy.run(fuzz + " -w echo --nemesis meteor") == 254);
+}
+
+TEST_CASE("a targeted test with pauses does not blame a node for a late reply") {
+  CommandLine eddy;
+  const std::string test =
+      "test -w echo --simulate --seed 1 --strict --targeted --no-shrink --bin " EDDY_BROKEN_NODE;
+  CHECK(eddy.run(test + " --nemesis pause -- --bug late-reply") == 0);
+  CHECK(eddy.run(test + " --nemesis slow -- --bug late-reply") == 1);
+}
+
+TEST_CASE("fuzz does not count faults without effect as covered") {
+  CommandLine eddy;
+  CHECK(eddy.run("fuzz -w echo --seed 1 --seeds 8 --nemesis partition,services,skew") == 0);
+  CHECK(contains(eddy.output(), " skew\nnot tried   partition"));
+  CHECK(contains(eddy.output(), "slow, services, pause"));
+}
+
+TEST_CASE("fuzz tolerates only a few inconclusive tests") {
+  const auto is_conclusive = [](unsigned passed, unsigned inconclusive) {
+    FuzzResult result;
+    result.passed = passed;
+    result.inconclusive = inconclusive;
+    return result.is_conclusive();
+  };
+  CHECK(is_conclusive(7, 3));
+  CHECK(is_conclusive(900, 100));
+  CHECK_FALSE(is_conclusive(0, 1));
+  CHECK_FALSE(is_conclusive(80, 20));
 }
 
 TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {

@@ -30,6 +30,7 @@ class TracedHost : public ProcessHost {
   void pause() override { node_.paused = true; }
   void resume() override { node_.paused = false; }
   void set_clock_rate(double rate) override { node_.clock.set_rate(rate, tracer_.now()); }
+  void reseed(Random random) override { node_.random = random; }
   std::vector<std::string> lose_unsynced() override {
     std::vector<std::string> changed;
     node_.use_disk([&](Disk& disk) { changed = disk.lose_unsynced(node_.random); });
@@ -48,6 +49,9 @@ class TracedHost : public ProcessHost {
       return node_.nondeterminism + ", so the same seed may give another run";
     if (node_.was_slowed_down)
       return "printed without a pause, so eddy slowed it down: leave out --simulate for full speed";
+    if (std::error_code error; node_.disk && !node_.syncs_names && !is_empty(directory(), error))
+      return "never synced a directory: POSIX lets a power failure remove even its synced files, "
+             "but eddy keeps them, as ext4 does";
     return ProcessHost::note();
   }
 

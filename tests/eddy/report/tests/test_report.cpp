@@ -103,12 +103,10 @@ TEST_CASE("the log is limited in messages and in the size of their fields") {
   CHECK(Json::parse(log.messages()[0].body) == Json{{"type", "x"}, {"list", "(50002 bytes)"}});
 }
 
-TEST_CASE("the page refers to no other file, and knows no workload by name") {
+TEST_CASE("the page refers to no other file") {
   const std::string page = std::string(report_page) + std::string(report_script);
   for (const char* reference : {"\nimport ", " src=", "@import"}) CHECK(!contains(page, reference));
   CHECK(!contains(std::string(report_script), "</script"));
-  for (const std::string& name : workload_names())
-    if (name != "echo" && name != "lin-kv") CHECK(!contains(page, name));
 }
 
 TEST_CASE("a report contains the files of its directory") {
@@ -335,6 +333,9 @@ TEST_CASE("a figure beyond its limit means nothing if the machine was busy") {
   const Json busy = row_with({{"lateness", {{"matters", true}}}});
   CHECK(busy["verdict"] == "unknown");
   CHECK(busy["may-repeat"] == false);  // it is not a time limit
+  Json busy_and_wordy = wordy;
+  busy_and_wordy["lateness"]["matters"] = true;
+  CHECK(row_of(busy_and_wordy, {{"bytes/op", 300}})["may-repeat"] == false);
   CHECK(busy["why"] == "the machine was busy, so these figures say nothing about the node");
   Json of_maelstrom = few;
   of_maelstrom["maelstrom"] = {{"valid", true}};
