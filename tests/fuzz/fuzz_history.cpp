@@ -4,7 +4,6 @@
 #include <cstdint>
 
 #include "glomers/ensure.hpp"
-#include "tests/eddy/check/edn.hpp"
 #include "tests/eddy/check/history.hpp"
 
 using namespace eddy;

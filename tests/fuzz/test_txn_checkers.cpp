@@ -12,7 +12,7 @@
 
 #include "glomers/random.hpp"
 #include "tests/catch.hpp"
-#include "tests/eddy/check/txn/txn_models.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
 using namespace eddy;
@@ -71,12 +71,12 @@ class ReferenceChecker {
 
   bool breaks(const ConsistencyModel& model) const {
     for (std::size_t start = 0; start < txns_.size(); ++start) {
-      if (has_cycle(model.level, {start}, {})) return true;
+      if (has_cycle(model.forbidden_cycles, {start}, {})) return true;
       // An oddity of Elle, which TXN.md describes.
       const bool reads_own_write =
           !has_lists_ && txns_[start].ok() && intersect(txns_[start].reads, txns_[start].writes);
-      if (reads_own_write && model.level.phenomenon >= Phenomenon::g1c &&
-          has_cycle({Phenomenon::g2, model.level.order}, {start}, {}))
+      if (reads_own_write && model.forbidden_cycles.phenomenon >= Phenomenon::g1c &&
+          has_cycle({Phenomenon::g2, model.forbidden_cycles.order}, {start}, {}))
         return true;
     }
     return model.forbids_causality && !(has_lists_ ? has_causal_lists() : has_causal_registers());
@@ -157,28 +157,28 @@ class ReferenceChecker {
 
   enum class Edge { none, rw, other };
 
-  Edge edge(Level level, const PlainTxn& a, const PlainTxn& b) const {
+  Edge edge(CycleClass kind, const PlainTxn& a, const PlainTxn& b) const {
     for (const PlainTxn* txn : {&a, &b})
       if (!txn->ok() && !(has_lists_ && txn->outcome == OpType::info)) return Edge::none;
     const bool is_before = a.ok() && a.end < b.begin;
-    if ((level.order == Order::realtime && is_before) ||
-        (level.order == Order::process && is_before && b.ok() && a.process == b.process) ||
+    if ((kind.order == Order::realtime && is_before) ||
+        (kind.order == Order::process && is_before && b.ok() && a.process == b.process) ||
         some_follows(a.writes, b.writes) ||
-        (level.phenomenon >= Phenomenon::g1c && intersect(a.writes, b.reads)))
+        (kind.phenomenon >= Phenomenon::g1c && intersect(a.writes, b.reads)))
       return Edge::other;
     const bool is_rw =
-        level.phenomenon >= Phenomenon::nonadjacent && some_follows(a.reads, b.writes);
+        kind.phenomenon >= Phenomenon::nonadjacent && some_follows(a.reads, b.writes);
     return is_rw ? Edge::rw : Edge::none;
   }
 
-  /// Whether the path, which has these edges, can be continued to a cycle of this level.
-  bool has_cycle(Level level, const std::vector<std::size_t>& path,
+  /// Whether the path, which has these edges, can be continued to a cycle of this kind.
+  bool has_cycle(CycleClass kind, const std::vector<std::size_t>& path,
                  const std::vector<Edge>& edges) const {
     const auto is_allowed = [&](Edge before, Edge after) {
-      return level.phenomenon != Phenomenon::nonadjacent || before != Edge::rw || after != Edge::rw;
+      return kind.phenomenon != Phenomenon::nonadjacent || before != Edge::rw || after != Edge::rw;
     };
     for (std::size_t next = 0; next < txns_.size(); ++next) {
-      const Edge last = edge(level, txns_[path.back()], txns_[next]);
+      const Edge last = edge(kind, txns_[path.back()], txns_[next]);
       if (next == path.back() || last == Edge::none) continue;
       if (!edges.empty() && !is_allowed(edges.back(), last)) continue;
       if (next == path.front() && is_allowed(last, edges.front())) return true;
@@ -187,7 +187,7 @@ class ReferenceChecker {
       std::vector<Edge> more_edges = edges;
       longer.push_back(next);
       more_edges.push_back(last);
-      if (has_cycle(level, longer, more_edges)) return true;
+      if (has_cycle(kind, longer, more_edges)) return true;
     }
     return false;
   }

@@ -1,30 +1,50 @@
 #include "tests/eddy/check/checker.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <stdexcept>
+#include <utility>
+
+#include "tests/eddy/check/built_in.hpp"
 
 namespace eddy {
 namespace {
 
 const std::vector<Checker>& built_in_checkers() {
   static const std::vector<Checker> checkers = {
-      echo_checker(),  unique_ids_checker(),      broadcast_checker(), g_counter_checker(),
-      kafka_checker(), txn_rw_register_checker(), lin_kv_checker(),    txn_list_append_checker(),
-      g_set_checker(), pn_counter_checker()};
+      {"echo", {"echo"}, check_echo},
+      {"unique-ids", {"generate"}, check_unique_ids},
+      {"broadcast", {"broadcast"}, check_broadcast, check_final_elements, check_value_propagation},
+      {"g-counter", {"add"}, check_counter, check_final_growing_sums, check_sum_propagation},
+      {"kafka",
+       {"send", "poll", "assign", "crash", "txn"},
+       check_kafka,
+       check_final_elements,
+       check_poll_propagation},
+      {"txn-rw-register",
+       {"txn"},
+       check_txn_rw_register,
+       check_final_registers,
+       check_register_propagation},
+      {"lin-kv", {"write", "cas"}, check_lin_kv, check_final_keys},
+      {"txn-list-append", {"txn"}, check_txn_list_append, check_final_elements},
+      {"g-set", {"add"}, check_g_set, check_final_elements},
+      {"pn-counter", {"add"}, check_counter, check_final_sums}};
   return checkers;
 }
 
-std::ptrdiff_t count_ops_of(const Checker& checker, const History& history) {
-  return std::ranges::count_if(history, [&](const Op& op) {
-    return op.process != nemesis_process && checker.recognizes(op);
-  });
+/// Compares two integers of any length.
+int compare_integers(const Json& a, const Json& b) {
+  std::string x = json_text(a);
+  std::string y = json_text(b);
+  if (x.starts_with('-') != y.starts_with('-')) return x.starts_with('-') ? -1 : 1;
+  if (x.starts_with('-')) std::swap(x, y);
+  if (x.size() != y.size()) return x.size() < y.size() ? -1 : 1;
+  return x.compare(y);
 }
 
-/// Whether a step of the reply to a transaction repeats the step that was requested. Only reads,
-/// sends and polls get a result in the reply.
-bool repeats(const Json& reply, const Json& request) {
+/// Whether a step in the reply to a transaction matches the requested step. The reply may only add
+/// the results of reads, sends and polls.
+bool step_matches(const Json& reply, const Json& request) {
   if (!reply.is_array() || !request.is_array() || reply.empty() || request.empty()) return false;
   if (reply[0] != request[0]) return false;
   if (reply[0] == "poll") return true;
@@ -32,7 +52,8 @@ bool repeats(const Json& reply, const Json& request) {
   return reply[0] == "r" || reply[0] == "send" || reply[2] == request[2];
 }
 
-/// How the reply differs from its request, to follow the client's name. Empty if it does not.
+/// Describes how the reply differs from its request, or returns "". The text follows a client's
+/// name.
 std::string mismatch(const Op& request, const Op& reply) {
   if (reply.type != OpType::ok) return "";
   if (!reply.unrequested.empty())
@@ -41,14 +62,15 @@ std::string mismatch(const Op& request, const Op& reply) {
   if (reply.f != "txn" || !request.value.is_array()) return "";
   const Json& requested = request.value;
   const Json& got = reply.value;
-  if (std::equal(got.begin(), got.end(), requested.begin(), requested.end(), repeats)) return "";
+  if (std::equal(got.begin(), got.end(), requested.begin(), requested.end(), step_matches))
+    return "";
   return fmt::format(" requested {} and received {}.", quote(requested), quote(got));
 }
 
 }  // namespace
 
-std::vector<std::string> workload_names() {
-  std::vector<std::string> names;
+Words workload_names() {
+  Words names;
   for (const Checker& checker : built_in_checkers()) names.push_back(checker.name);
   return names;
 }
@@ -59,40 +81,53 @@ const Checker& checker_of(const std::string& workload) {
   throw std::invalid_argument(fmt::format("there is no workload '{}'", workload));
 }
 
-std::optional<std::string> workload_of(const History& history) {
-  std::optional<std::string> likeliest;
-  std::ptrdiff_t most_ops = 0;
-  for (const Checker& checker : built_in_checkers()) {
-    const std::ptrdiff_t ops = count_ops_of(checker, history);
-    if (ops <= most_ops) continue;
-    most_ops = ops;
-    likeliest = checker.name;
+void require_workload(const Checker& checker, const History& history) {
+  const Op* foreign = nullptr;
+  for (const Op& op : history) {
+    if (checker.operations.empty() || contains(checker.operations, op.f)) return;
+    if (op.process != nemesis_process && op.f != "read") foreign = &op;
   }
-  return likeliest;
-}
-
-std::optional<std::string> other_workload(const History& history, const Checker& checker) {
-  if (count_ops_of(checker, history) > 0) return std::nullopt;
-  return workload_of(history);
+  if (foreign)
+    throw HistoryError(fmt::format("this is not a history of {}, which has no operation `{}`",
+                                   checker.name, foreign->f));
 }
 
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options) {
-  const std::vector<OpPair> completed = completed_ops(history);  // throws for an invalid history
+  const std::vector<OpPair> completed = completed_ops(history);  // throws for a malformed history
   CheckResult result;
   try {
     result = checker.check(history, options);
   } catch (const CheckerError& error) {
-    result.set_unknown(error.code, error.sentence + ". Maelstrom's checker fails on that.");
+    result.set_unknown(error.code,
+                       error.sentence + ". Maelstrom's checker fails on such a history.");
   } catch (const std::runtime_error&) {
-    throw;  // the history is invalid, or a custom checker was interrupted
+    throw;  // the history is malformed, or a custom checker was interrupted
   } catch (const std::exception& error) {
     result.set_unknown("checker-failed",
-                       Sentence("the checker of {} failed: {}", checker.name, error.what()));
+                       Sentence("the {} checker failed: {}", checker.name, error.what()));
   }
   for (const auto& [request, reply] : completed)
     if (const std::string text = mismatch(request, reply); !text.empty())
       result.add_strict_only(mismatched_reply, client_of(reply) + text);
   return result;
+}
+
+int compare_values(const Json& a, const Json& b) {
+  if (a.is_null() || b.is_null()) return (a.is_null() ? 0 : 1) - (b.is_null() ? 0 : 1);
+  if (a.is_array() && b.is_array()) {
+    if (a.size() != b.size()) return a.size() < b.size() ? -1 : 1;
+    for (std::size_t i = 0; i < a.size(); ++i)
+      if (const int order = compare_values(a[i], b[i]); order != 0) return order;
+    return 0;
+  }
+  if (is_integer(a) && is_integer(b) && (is_long_integer(a) || is_long_integer(b)))
+    return compare_integers(a, b);
+  const bool same_type = (a.is_number() && b.is_number()) || (is_text(a) && is_text(b)) ||
+                         (a.is_boolean() && b.is_boolean());
+  if (!same_type)
+    throw CheckerError("not-comparable",
+                       Sentence("{} and {} cannot be compared", quote(a), quote(b)));
+  return a < b ? -1 : (b < a ? 1 : 0);
 }
 
 }  // namespace eddy

@@ -1,83 +1,90 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "tests/eddy/check/findings.hpp"
-#include "tests/eddy/check/history.hpp"
+
+// A checker decides whether a history is correct for its workload:
+//
+//   const History history = read_history(text);
+//   const CheckResult result = check(checker_of("lin-kv"), history);
+//   if (result.verdict != Verdict::valid) std::cout << to_json(result);
+//
+// results.hpp adds the checks that apply to every workload, and explains failures.
 
 namespace eddy {
 
-/// What a checker needs besides the history.
 struct CheckOptions {
-  /// The models that transactions must satisfy, by their names in --consistency-models.
+  /// The models that transactions must satisfy. See consistency_model_names().
   std::vector<std::string> consistency_models = {"strict-serializable"};
 };
 
-/// What a check of propagation must know about the cluster.
+/// Returns the valid names for CheckOptions::consistency_models.
+Words consistency_model_names();
+
+/// Resolves Elle's aliases: "PL-2" becomes "read-committed". Returns other names unchanged.
+std::string canonical_model_name(const std::string& name);
+
+/// The cluster, as far as Checker::check_propagation needs to know it.
 struct NetworkInfo {
   std::vector<std::string> nodes;
   Time latency{0};  ///< the mean latency of a message
 };
 
-/// The operations of a test with crashes.
+/// The operations of a test with crashes, grouped for Checker::check_final_reads.
 struct FinalReads {
-  std::vector<OpPair> earlier;  ///< successful ones before the final phase, in order of completion
-  std::map<std::string, std::vector<const Op*>> by_node;  ///< successful final ones
-  std::vector<const Op*> failed;                          ///< the other final ones
+  std::vector<OpPair> earlier;  ///< successful operations before the final phase, by completion
+  std::map<std::string, std::vector<const Op*>> by_node;  ///< successful final operations
+  std::vector<const Op*> failed;                          ///< unsuccessful final operations
 };
 
-/// Everything that judges the histories of one workload.
+/// The checks of one workload.
 struct Checker {
-  std::string name;  ///< of the workload
+  std::string name;  ///< the workload's name
 
-  /// Judges a history. For Maelstrom's workloads, the verdict and the names of figures are those of
-  /// Maelstrom's checkers. Throws HistoryError if the history makes no sense.
+  /// The operations that are typical of the workload: all but `read`. Empty if any is allowed.
+  Words operations = {};
+
+  /// The main check. Call it through eddy::check().
   std::function<CheckResult(const History&, const CheckOptions&)> check;
 
-  /// Whether a client's op may belong to this workload. Used to recognize histories.
-  std::function<bool(const Op&)> recognizes = [](const Op&) { return true; };
-
-  /// For --strict: judges how soon acknowledged writes became visible. Null if the workload has no
-  /// rule for that. Only for tests whose only faults were partitions, because the history does not
-  /// say which links other faults affected.
-  std::function<CheckResult(const History&, const NetworkInfo&)> check_propagation = nullptr;
-
-  /// For tests with crashes: finds what the final reads have lost. May be null.
+  /// Reports data that the final reads lack after crashes. May be null.
   std::function<void(const FinalReads&, CheckResult&)> check_final_reads = nullptr;
 
-  bool is_custom = false;  ///< whether it belongs to a user's own workload
+  /// Checks how soon acknowledged writes became visible. May be null. Requires that partitions were
+  /// the only faults, because a history does not record which links other faults affected.
+  std::function<CheckResult(const History&, const NetworkInfo&)> check_propagation = nullptr;
+
+  bool is_custom = false;  ///< true for a user's own workload
 };
 
-// The checkers of Maelstrom's workloads.
-Checker echo_checker();
-Checker unique_ids_checker();
-Checker broadcast_checker();
-Checker g_counter_checker();
-Checker kafka_checker();
-Checker txn_rw_register_checker();
-Checker lin_kv_checker();
-Checker txn_list_append_checker();
-Checker g_set_checker();
-Checker pn_counter_checker();
+/// Returns the names of the built-in workloads.
+Words workload_names();
 
-/// The names of the built-in workloads, in the order above.
-std::vector<std::string> workload_names();
-
-/// The checker of a built-in workload. Throws std::invalid_argument for any other name.
+/// Returns the checker of a built-in workload. Throws std::invalid_argument for any other name.
 const Checker& checker_of(const std::string& workload);
 
-/// Returns the built-in workload to which most operations of a history may belong, if any.
-std::optional<std::string> workload_of(const History& history);
+/// Throws HistoryError if the history has operations other than reads, but none that is typical of
+/// the workload. The checker would ignore them, and might call the history valid.
+void require_workload(const Checker& checker, const History& history);
 
-/// The same, but returns nothing if some operation may belong to the checker's workload.
-std::optional<std::string> other_workload(const History& history, const Checker& checker);
-
-/// Judges a history with Checker::check(), and reports replies that do not match their requests.
-/// The verdict is unknown if the checker fails. Throws HistoryError for an invalid history.
+/// Runs the checker, and also reports replies that do not match their requests. The built-in
+/// checkers return the same verdicts and figures as Maelstrom's. The verdict is unknown if the
+/// checker fails. Throws HistoryError if the history is malformed.
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options = {});
+
+/// Returns the history as CrashTolerance::survivors sees it: an operation that succeeded on a node
+/// that later crashed has an unknown outcome.
+History history_of_survivors(History history);
+
+/// Checks what is left after crashes. Maelstrom's checkers cannot do this, because they do not
+/// compare the final reads of different nodes. Runs `check_final_reads`, and requires each node
+/// that received final operations to complete one. These start at the index `first_final`.
+CheckResult check_crash_tolerance(const Checker& checker, const History& history,
+                                  std::int64_t first_final);
 
 }  // namespace eddy

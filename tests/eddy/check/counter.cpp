@@ -1,15 +1,14 @@
-// The checkers of g-counter and pn-counter.
+// The checker of g-counter and pn-counter.
 
 #include <algorithm>
 
-#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/faults.hpp"
-#include "tests/eddy/check/stale_reads.hpp"
 
 namespace eddy {
 namespace {
 
-/// The sum, or the limit of 64 bits that it exceeds.
+/// Returns the sum, clamped to 64 bits.
 std::int64_t saturating_add(std::int64_t a, std::int64_t b) {
   std::int64_t sum = 0;
   if (!__builtin_add_overflow(a, b, &sum)) return sum;
@@ -17,7 +16,7 @@ std::int64_t saturating_add(std::int64_t a, std::int64_t b) {
 }
 
 [[noreturn]] void throw_overflow() {
-  throw CheckerError("sum-overflow", "a possible sum does not fit into 64 bits");
+  throw CheckerError("sum-overflow", "a possible sum does not fit in 64 bits");
 }
 
 std::int64_t checked_add(std::int64_t a, std::int64_t b) {
@@ -26,11 +25,11 @@ std::int64_t checked_add(std::int64_t a, std::int64_t b) {
   return sum;
 }
 
-/// The op's value. `words` follow the name of the client.
-std::int64_t integer_of(const Op& op, const char* error, const std::string& words) {
+/// Returns the op's value. Throws CheckerError `error` if it is not an integer.
+std::int64_t integer_of(const Op& op, const char* error, const char* verb) {
   if (!is_integer(op.value))
-    throw CheckerError(error, Sentence("{} {} {}, which is not an integer", client_of(op), words,
-                                       quote(op.value)));
+    throw CheckerError(
+        error, Sentence("{} {} {}, which is not an integer", client_of(op), verb, quote(op.value)));
   if (!is_int64(op.value)) throw_overflow();
   return op.value.get<std::int64_t>();
 }
@@ -40,9 +39,9 @@ struct Range {
   std::int64_t high;  ///< inclusive
 };
 
-/// The sums that a final read may return, in ascending order and with a gap between any two ranges.
+/// Returns the sums that a final read may return, as ascending ranges that do not touch.
 std::vector<Range> acceptable_sums(const History& history) {
-  constexpr std::size_t max_ranges = 65'536;  // adds of 1, 3, 9, 27, ... double their number each
+  constexpr std::size_t max_ranges = 65'536;  // adds of 1, 3, 9, 27, ... each double the ranges
   std::int64_t acknowledged = 0;
   std::vector<std::int64_t> indefinite;
   for (const Op& op : history) {
@@ -73,31 +72,20 @@ std::vector<Range> acceptable_sums(const History& history) {
   return sums;
 }
 
-/// Explains why a final read is wrong: the sum of the adds, and the only add that equals the
-/// difference.
-Sentence explain_wrong_sum(const History& history, const std::vector<Range>& sums,
-                           std::int64_t read) {
+/// Explains why `read` is not one of the acceptable sums.
+Sentence explain_wrong_sum(const std::vector<Range>& sums, std::int64_t read) {
   const std::int64_t low = sums.front().low;
   const std::int64_t high = sums.back().high;
   if (low < read && read < high)
     return "no combination of the adds with unknown outcomes gives that sum.";
   if (low != high) return Sentence("the adds sum to at least {} and at most {}.", low, high);
-  const Sentence sum("the adds sum to {}.", low);
-  if (read > low) return sum;
-  // Without a sign the difference cannot overflow.
-  const std::uint64_t missing = static_cast<std::uint64_t>(low) - static_cast<std::uint64_t>(read);
-  std::vector<const Op*> candidates;
-  for (const Op& op : history)
-    if (op.f == "add" && op.type == OpType::ok && op.value == missing) candidates.push_back(&op);
-  if (candidates.size() != 1) return sum;
-  return Sentence("{} The difference of {} equals the add of {}.", sum, missing,
-                  client_of(*candidates.front()));
+  return Sentence("the adds sum to {}.", low);
 }
 
-/// Finds reads that are wrong whatever the order of the adds. Maelstrom judges only the final ones.
+/// Finds reads that are wrong whatever the order of the adds. Maelstrom checks only final reads.
 void check_all_reads(const History& history, CheckResult& result) {
   const std::vector<std::size_t> pairs = pair_ops(history);
-  std::int64_t least = 0;  // that the adds begun so far allow
+  std::int64_t least = 0;  // the range of sums that the adds invoked so far allow
   std::int64_t greatest = 0;
   std::map<std::int64_t, std::int64_t> own_adds;   // acknowledged, by process
   std::map<std::int64_t, std::int64_t> last_read;  // by process
@@ -119,48 +107,40 @@ void check_all_reads(const History& history, CheckResult& result) {
     } else if (op.f == "read" && op.type == OpType::ok) {
       const Sentence who_read("{} read {}", client_of(op), quote(op.value));
       if (!is_integer(op.value)) {
-        result.add_strict_only("non-integer-read", who_read + ".", {{"value", op.value}});
+        result.add_strict_only("non-integer-read", who_read + ".");
         continue;
       }
-      // An integer beyond 64 bits is impossible, too.
+      // An integer beyond 64 bits is also impossible.
       const std::int64_t value = is_int64(op.value) ? op.value.get<std::int64_t>() : INT64_MAX;
       if (value < least || value > greatest)
         result.add_strict_only(
             "impossible-read",
-            Sentence("{}, but the adds so far allow only {} to {}.", who_read, least, greatest),
-            {{"value", op.value}, {"least", least}, {"greatest", greatest}});
+            Sentence("{}, but the adds so far allow only {} to {}.", who_read, least, greatest));
       if (least < 0) continue;  // the counter may go down
       if (const std::int64_t own = own_adds[op.process]; value < own)
         result.add_strict_only(
             "own-add-missing",
-            Sentence("{}, although its own acknowledged adds sum to {}.", who_read, own),
-            {{"value", value}, {"own-adds", own}});
-      // The reply to a request from before a kill may date from before it, too.
+            Sentence("{}, although its own acknowledged adds sum to {}.", who_read, own));
+      // A read that was invoked before a kill may also have been answered before it.
       if (pairs[i] < last_kill) continue;
       const auto last = last_read.emplace(op.process, value).first;
       if (value < last->second)
         result.add_strict_only(
             "went-back",
-            Sentence("{} after {}, although nothing was subtracted.", who_read, last->second),
-            {{"value", value}, {"before", last->second}});
+            Sentence("{} after {}, although nothing was subtracted.", who_read, last->second));
       last->second = value;
     }
   }
 }
 
-/// Every final read of a counter must return the sum of all acknowledged adds, plus any of the adds
-/// with an unknown outcome.
-///
-/// Figures: "error-count", "errors" (ops), "final-reads" and "acceptable" (the possible
-/// sums, as closed ranges in ascending order). Throws CheckerError if Maelstrom's checker would
-/// fail: "non-integer-final-read", "non-integer-delta", "sum-overflow" (64 bits),
-/// "too-many-acceptable-sums".
+}  // namespace
+
 CheckResult check_counter(const History& history, const CheckOptions&) {
-  std::vector<const Op*> reads;  // the final ones
+  std::vector<const Op*> final_reads;
   for (const Op& op : history) {
     if (op.process == nemesis_process || !op.final || op.type != OpType::ok) continue;
     integer_of(op, "non-integer-final-read", "read");
-    reads.push_back(&op);
+    final_reads.push_back(&op);
   }
   const std::vector<Range> sums = acceptable_sums(history);
   Json errors = Json::array();
@@ -169,74 +149,27 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
   for (const auto& [low, high] : sums) acceptable.push_back(Json::array({low, high}));
   CheckResult result;
   check_all_reads(history, result);
-  for (const Op* read : reads) {
+  for (const Op* read : final_reads) {
     values.push_back(read->value);
     const Sentence who_read("{} read {} at the end", client_of(*read), quote(read->value));
     const auto value = read->value.get<std::int64_t>();
     if (std::ranges::none_of(sums,
                              [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
       errors.push_back(to_json(*read));
-      const Sentence sentence("{}, but {}", who_read, explain_wrong_sum(history, sums, value));
+      const Sentence sentence("{}, but {}", who_read, explain_wrong_sum(sums, value));
       result.add("final-read", sentence,
                  {{"value", value}, {"least", sums.front().low}, {"greatest", sums.back().high}});
     }
-    const Op& first = *reads.front();
+    const Op& first = *final_reads.front();
     if (read->value != first.value)
-      result.add_strict_only(
-          "final-reads-differ",
-          Sentence("{}, and {} read {}.", who_read, client_of(first), quote(first.value)),
-          {{"value", read->value}, {"other", first.value}});
+      result.add_strict_only("final-reads-differ", Sentence("{}, and {} read {}.", who_read,
+                                                            client_of(first), quote(first.value)));
   }
   result.figures = {{"error-count", errors.size()},
                     {"errors", errors},
                     {"final-reads", values},
                     {"acceptable", acceptable}};
   return result;
-}
-
-/// While all nodes are connected, no read may miss adds that were acknowledged 5 s before.
-CheckResult check_sum_propagation(const History& history, const NetworkInfo& network) {
-  struct Known {
-    std::int64_t sum;
-    std::int64_t time_ns;
-  };
-  StaleReads stale(history, network, {.limit = 5s});
-  std::vector<Known> known = {{0, 0}};  // the sum after each acknowledged add
-  for_each_ok(history, [&](const Op& begin, const Op& end) {
-    if (end.f == "add")
-      known.push_back({known.back().sum + begin.value.get<std::int64_t>(), end.time_ns});
-    if (end.f != "read" || !is_int64(end.value)) return;
-    const auto read = end.value.get<std::int64_t>();
-    const auto higher = std::upper_bound(known.begin(), known.end(), read,
-                                         [](std::int64_t a, const Known& b) { return a < b.sum; });
-    if (higher == known.end() || !stale.is_stale(begin, higher->time_ns)) return;
-    stale.add(begin, Sentence("read {}, less than the sum {} of the adds by", read, higher->sum),
-              higher->time_ns, {{"read", read}});
-  });
-  return stale.result();
-}
-
-}  // namespace
-
-Checker g_counter_checker() {
-  return {.name = "g-counter",
-          .check = check_counter,
-          .recognizes =
-              [](const Op& op) {
-                if (op.f == "read") return op.value.is_number();
-                return op.f == "add" && !(is_int64(op.value) && op.value.get<std::int64_t>() < 0);
-              },
-          .check_propagation = check_sum_propagation,
-          .check_final_reads = check_final_growing_sums};
-}
-
-Checker pn_counter_checker() {
-  return {
-      .name = "pn-counter",
-      .check = check_counter,
-      .recognizes =
-          [](const Op& op) { return op.f == "add" || (op.f == "read" && op.value.is_number()); },
-      .check_final_reads = check_final_sums};
 }
 
 }  // namespace eddy

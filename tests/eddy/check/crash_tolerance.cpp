@@ -1,17 +1,16 @@
-#include "tests/eddy/check/crash_tolerance.hpp"
+// Checks what survives crashes, as promised by glomers::CrashTolerance.
 
-#include <algorithm>
 #include <map>
 #include <set>
 
+#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/faults.hpp"
-#include "tests/eddy/check/values.hpp"
 
 namespace eddy {
 namespace {
 
-/// Calls f(key, element) for each element that a successful operation wrote or read. The key of a
-/// set is null.
+/// Calls f(key, element) for each element that a successful operation wrote or read. For a set, the
+/// key is null.
 template <class F>
 void for_each_element(const Op& op, F f) {
   const Json none;
@@ -36,18 +35,14 @@ Sentence proof_of(const Op& op, bool is_read) {
                   in_seconds(op.time_ns));
 }
 
-bool reports_missing_key(const Op& op) {
-  return op.error.is_array() && op.error[0] == "key-does-not-exist";
-}
-
-/// What one node has done with one register.
+/// One node's accesses to one register.
 struct RegisterUse {
   std::map<Json, std::int64_t> last_seen;  ///< by value: the index of the completion
   const OpPair* last_write = nullptr;
   Json last_written;
 };
 
-/// Finds a node that overwrote the value that the final read returned.
+/// Reports the final read if some node had overwritten the value that it returned.
 void find_overwrite(const Op& read, const Json& key, const Json& value,
                     const std::map<std::string, RegisterUse>& uses, CheckResult& result) {
   for (const auto& [node, use] : uses) {
@@ -79,7 +74,7 @@ History history_of_survivors(History history) {
     if (invocation.time_ns > crash->second) continue;
     op.type = OpType::info;
     op.value = invocation.value;
-    // A process ends with an unknown outcome. This number is above all that a test reaches.
+    // An unknown outcome ends a process, so move the operation to an unused process.
     op.process = invocation.process = (std::int64_t{1} << 40) + op.index;
   }
   return history;
@@ -89,21 +84,21 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
                                   std::int64_t first_final) {
   FinalReads reads;
   for (const OpPair& op : completed_ops(history)) {
-    const Op& end = op.completion;
+    const Op& completion = op.completion;
     if (op.invocation.index < first_final) {
-      if (end.type == OpType::ok) reads.earlier.push_back(op);
-    } else if (end.f != "assign" && end.f != "crash") {  // kafka's clients do these themselves
-      if (end.type == OpType::ok)
-        reads.by_node[end.node].push_back(&end);
+      if (completion.type == OpType::ok) reads.earlier.push_back(op);
+    } else if (completion.f != "assign" && completion.f != "crash") {  // local to kafka's clients
+      if (completion.type == OpType::ok)
+        reads.by_node[completion.node].push_back(&completion);
       else
-        reads.failed.push_back(&end);
+        reads.failed.push_back(&completion);
     }
   }
   CheckResult result;
   if (checker.check_final_reads) checker.check_final_reads(reads, result);
   if (result.verdict != Verdict::valid) return result;
   for (const Op* op : reads.failed) {
-    if (!reports_missing_key(*op) && !reads.by_node.contains(op->node))
+    if (!op->has_error("key-does-not-exist") && !reads.by_node.contains(op->node))
       result.add(
           "survivor-unavailable",
           Sentence("{} survived, but completed no final operation: the {} of {} ended with {}.",
@@ -112,14 +107,15 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
   return result;
 }
 
+/// Sets, logs and lists: each node must return every element that was acknowledged or read earlier.
 void check_final_elements(const FinalReads& reads, CheckResult& result) {
   struct Collection {
     Interner elements;
     std::vector<const Op*> proofs;  ///< by element: the first operation that showed it
   };
   std::map<Json, Collection> collections;  // by key
-  for (const auto& [begin, end] : reads.earlier)
-    for_each_element(end, [&, proof = &end](const Json& key, const Json& element) {
+  for (const auto& [invocation, completion] : reads.earlier)
+    for_each_element(completion, [&, proof = &completion](const Json& key, const Json& element) {
       Collection& collection = collections[key];
       if (collection.elements.number(element) == collection.proofs.size())
         collection.proofs.push_back(proof);
@@ -145,6 +141,7 @@ void check_final_elements(const FinalReads& reads, CheckResult& result) {
   }
 }
 
+/// The final reads of a counter must be equal.
 void check_final_sums(const FinalReads& reads, CheckResult& result) {
   for (const auto& [node, ops] : reads.by_node) {
     const Op& read = *ops.back();
@@ -155,11 +152,13 @@ void check_final_sums(const FinalReads& reads, CheckResult& result) {
   }
 }
 
+/// If the counter only grows, its final reads must also be at least as high as every earlier read.
 void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
   check_final_sums(reads, result);
   const Op* highest = nullptr;
-  for (const auto& [begin, end] : reads.earlier)
-    if (end.f == "read" && (!highest || end.value > highest->value)) highest = &end;
+  for (const auto& [invocation, completion] : reads.earlier)
+    if (completion.f == "read" && (!highest || completion.value > highest->value))
+      highest = &completion;
   for (const auto& [node, ops] : reads.by_node)
     if (const Op& read = *ops.back(); highest && read.value < highest->value)
       result.add("lost", Sentence("{} read {} at the end, although {} had read {} at {}.",
@@ -167,13 +166,14 @@ void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
                                   quote(highest->value), in_seconds(highest->time_ns)));
 }
 
+/// lin-kv: a key that was written must exist. The linearizability check covers its value.
 void check_final_keys(const FinalReads& reads, CheckResult& result) {
   std::map<Json, const Op*> writes;  // by key: the first
-  for (const auto& [begin, end] : reads.earlier)
-    if (end.f == "write") writes.emplace(end.value[0], &end);
+  for (const auto& [invocation, completion] : reads.earlier)
+    if (completion.f == "write") writes.emplace(completion.value[0], &completion);
   for (const Op* read : reads.failed) {
     const auto write = writes.find(read->value[0]);
-    if (reports_missing_key(*read) && write != writes.end())
+    if (read->has_error("key-does-not-exist") && write != writes.end())
       result.add("lost",
                  Sentence("{} did not find key {} at the end, although {}.", client_of(*read),
                           quote(write->first), proof_of(*write->second, false)),
@@ -181,19 +181,20 @@ void check_final_keys(const FinalReads& reads, CheckResult& result) {
   }
 }
 
+/// The final reads of a register must be equal. They must not return an overwritten value, or null
+/// if the register had a value.
 void check_final_registers(const FinalReads& reads, CheckResult& result) {
   std::map<Json, std::map<std::string, RegisterUse>> uses;  // by key and node
-  std::map<Json, Sentence> first_values;                    // by key
+  std::map<Json, Sentence> proofs;                          // by key: that it had a value
   for (const OpPair& op : reads.earlier)
     for (const Json& step : op.completion.value) {
       const Json& key = step[1];
       const Json& value = step[2];
       if (value.is_null()) continue;
-      if (!first_values.contains(key))
-        first_values[key] =
-            Sentence("{} had {} {} at {}", mention(op.completion, op.completion.node),
-                     step[0] == "r" ? "returned" : "acknowledged a write of", quote(value),
-                     in_seconds(op.completion.time_ns));
+      if (!proofs.contains(key))
+        proofs[key] = Sentence("{} had {} {} at {}", mention(op.completion, op.completion.node),
+                               step[0] == "r" ? "returned" : "acknowledged a write of",
+                               quote(value), in_seconds(op.completion.time_ns));
       RegisterUse& use = uses[key][op.completion.node];
       use.last_seen[value] = op.completion.index;
       if (step[0] == "r") continue;
@@ -206,10 +207,10 @@ void check_final_registers(const FinalReads& reads, CheckResult& result) {
       const Op& read = *ops.back();
       const Json& key = step[1];
       const Json& value = step[2];
-      if (value.is_null() && first_values.contains(key))
+      if (value.is_null() && proofs.contains(key))
         result.add("lost",
                    Sentence("{} read null from key {} at the end, although {}.", client_of(read),
-                            quote(key), first_values[key]),
+                            quote(key), proofs[key]),
                    {{"key", key}});
       find_overwrite(read, key, value, uses[key], result);
       const auto& [first, other] = first_reads.try_emplace(key, &read, value).first->second;

@@ -1,13 +1,12 @@
 #include "tests/eddy/check/faults.hpp"
 
-#include <fmt/format.h>
-
 #include <stdexcept>
 
 namespace eddy {
 namespace {
 
-/// The same effect on each node that the value names, or on all nodes if it is a probability.
+/// Returns a function that assigns the effect to each node in the value, or to all nodes if the
+/// value is a probability.
 auto nodes_are(const char* effect) {
   return [effect](const Json& value) {
     Effects effects;
@@ -44,21 +43,6 @@ Effects effects_of_stall(const Json& value) {
   return effects;
 }
 
-Effects effects_of_services(const Json& how) {
-  if (how == "slow") return {{"", "using slow services"}};
-  if (how == "refusing") return {{"", "using services that refused requests"}};
-  return {{"", "using services that lost messages"}};
-}
-
-Effects effects_of_skew(const Json& rates) {
-  Effects effects;
-  for (const auto& [node, rate] : rates.items())
-    if (rate.is_number())
-      effects[node] =
-          fmt::format("on a clock running at {:.1f} % of normal speed", 100 * rate.get<double>());
-  return effects;
-}
-
 const std::vector<FaultKind>& fault_kinds() {
   using enum FaultKind::Trait;
   static const std::vector<FaultKind> kinds = {
@@ -70,10 +54,13 @@ const std::vector<FaultKind>& fault_kinds() {
       {"reorder", nodes_are("on links that reorder messages")},
       {"hold", nodes_are("on links that hold back messages"), between_nodes},
       {"slow", nodes_are("on slow links")},
-      {"services", effects_of_services},
+      {"services",
+       [](const Json&) {
+         return Effects{{"", "using faulty services"}};
+       }},
       {"pause", nodes_are("paused"), stops, "pause", "resume"},
       {"kill", nodes_are("dead"), stops | kills, "kill", "start"},
-      {"skew", effects_of_skew, simulated},
+      {"skew", nodes_are("on a skewed clock"), simulated},
       {"power-failure", nodes_are("without power"), stops | kills | loses_unsynced | simulated},
       {"crash-stop", nodes_are("dead"), stops | kills | permanent, "crash-stop"}};
   return kinds;
@@ -111,7 +98,7 @@ std::string FaultSpan::effect_on(const std::string& node) const {
 
 std::vector<FaultSpan> fault_spans(const History& history) {
   std::vector<FaultSpan> spans;
-  std::map<std::string, std::size_t> open;  // by the op that ends it
+  std::map<std::string, std::size_t> open;  // by FaultKind::end_f
   for (const Op& op : history) {
     if (op.process != nemesis_process) continue;
     if (const auto span = open.extract(op.f)) spans[span.mapped()].ended_ns = op.time_ns;
@@ -122,11 +109,11 @@ std::vector<FaultSpan> fault_spans(const History& history) {
       continue;
     }
     const auto [span, begins] = open.emplace(kind->end_f, spans.size());
-    if (!begins && spans[span->second].value.is_structured()) {  // it changes
+    if (!begins && spans[span->second].value.is_structured()) {  // the fault changes
       spans[span->second].ended_ns = op.time_ns;
       span->second = spans.size();
     }
-    // Maelstrom records a beginning twice, and says only the second time what it does.
+    // Maelstrom records each start twice, and only the second op has the details.
     if (span->second == spans.size()) spans.push_back({kind, op.time_ns});
     spans[span->second].value = op.value;
   }

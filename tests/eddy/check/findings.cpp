@@ -4,6 +4,32 @@
 
 namespace eddy {
 
+Sentence& Sentence::operator+=(const Sentence& more) {
+  text += more.text;
+  add_mentions(more);
+  return *this;
+}
+
+void Sentence::add_mentions(const Sentence& other) {
+  for (std::size_t i = 0; i < other.operations.size(); ++i) {
+    if (contains(operations, other.operations[i])) continue;
+    operations.push_back(other.operations[i]);
+    if (!other.nodes.empty()) nodes.push_back(other.nodes[i]);
+  }
+}
+
+Sentence mention(const Op& op, std::string words) {
+  Sentence sentence = std::move(words);
+  sentence.operations = {op.index};
+  if (!op.node.empty()) sentence.nodes = {op.node};
+  return sentence;
+}
+
+Sentence client_of(const Op& op) {
+  if (op.node.empty()) return mention(op, fmt::format("process {}", op.process));
+  return mention(op, fmt::format("{} of {}", op.client, op.node));
+}
+
 Json to_json(Verdict verdict) {
   return verdict == Verdict::unknown ? Json("unknown") : Json(verdict == Verdict::valid);
 }
@@ -39,8 +65,8 @@ void CheckResult::add_strict_only(const std::string& kind, const Sentence& sente
   if (examples.size() == max_examples)
     ++examples.back().count;
   else
-    examples.push_back({kind, sentence.text(), sentence.operations(), sentence.nodes(),
-                        std::move(values), /*strict_only=*/true});
+    examples.push_back({kind, sentence.text, sentence.operations, sentence.nodes, std::move(values),
+                        /*strict_only=*/true});
 }
 
 void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Json values) {

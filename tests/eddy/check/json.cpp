@@ -70,7 +70,7 @@ class ExactParser : public nlohmann::json_sax<Json> {
     return true;
   }
 
-  /// Where the next value belongs.
+  /// Returns the slot for the next value.
   Json& place() {
     if (open_.empty()) return value_;
     Json& parent = *open_.back();
@@ -84,7 +84,7 @@ class ExactParser : public nlohmann::json_sax<Json> {
   std::string key_;
 };
 
-/// Writes long integers as numbers in text that dump() has made.
+/// Turns the marked strings in the output of dump() back into numbers.
 std::string with_long_integers(std::string text) {
   const std::string quoted_mark = '"' + std::string(long_integer_mark);
   for (std::size_t at = 0; (at = text.find(quoted_mark, at)) != std::string::npos;) {
@@ -157,6 +157,19 @@ bool same_value(const Json& a, const Json& b) {
 
 std::string quote(const Json& value) {
   return abbreviate(json_text(value));
+}
+
+std::string key_name(const Json& key) {
+  return is_text(key) ? key.get<std::string>() : json_text(key);
+}
+
+std::size_t Interner::number(const Json& value) {
+  const std::size_t next = values_.size();
+  const std::size_t number =
+      is_int64(value) ? integers_.try_emplace(value.get<std::int64_t>(), next).first->second
+                      : others_.try_emplace(canonical_text(value), next).first->second;
+  if (number == next) values_.push_back(value);
+  return number;
 }
 
 }  // namespace eddy

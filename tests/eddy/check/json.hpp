@@ -1,20 +1,19 @@
 #pragma once
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
-#include <cstddef>
 #include <cstdint>
 #include <limits>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "glomers/json.hpp"
 #include "glomers/message.hpp"
 #include "tests/eddy/check/text.hpp"
+
+// Parses, prints and compares JSON values the way Maelstrom does.
 
 namespace eddy {
 
@@ -27,7 +26,7 @@ auto find_ptr(J& json, std::string_view name) -> decltype(&*json.begin()) {
   return it == json.end() ? nullptr : &*it;
 }
 
-/// The type of a message's body; empty if it has none, or if it is not a string.
+/// Returns the `type` of a message body, or "" if it is missing or not a string.
 inline std::string_view type_of(const Json& body) {
   const Json* const type = find_ptr(body, "type");
   return type && type->is_string() ? type->get_ref<const std::string&>() : std::string_view();
@@ -35,7 +34,7 @@ inline std::string_view type_of(const Json& body) {
 
 // Checkers compare integers of any length, but nlohmann::json stores at most 64 bits. So
 // parse_exactly() stores a longer one as a string of its digits that begins with this mark, a
-// noncharacter that it does not let into any other string. json_text() writes it as a number again.
+// Unicode noncharacter that it removes from all other strings. json_text() prints the number again.
 inline constexpr std::string_view long_integer_mark = "\uFDD0";
 
 bool is_long_integer(const Json& json);
@@ -51,35 +50,53 @@ inline bool is_text(const Json& json) {
   return json.is_string() && !is_long_integer(json);
 }
 
-/// Text that is not JSON, or not JSON that we accept.
+/// Thrown for text that is not JSON, or that exceeds a limit.
 struct JsonError : std::runtime_error {
   JsonError(const std::string& what, std::size_t where) : std::runtime_error(what), byte(where) {}
-  std::size_t byte;  ///< position of the first wrong byte, from 0
+  std::size_t byte;  ///< offset of the first invalid byte
 };
 
-/// Copying and printing a value needs stack for each level. What nodes send becomes part of larger
-/// values in histories and logs, so it may be nested a little less.
+/// Copying and printing a value are recursive, so nesting is limited. The limit for messages is
+/// lower, because histories and logs embed them in other values.
 inline constexpr std::size_t max_nesting = 510;
 inline constexpr std::size_t max_message_nesting = 500;
 
-/// Parses JSON with integers of any length. Throws JsonError. If `has_more` is given, text after
-/// an object sets it instead.
+/// Parses JSON with integers of any length. Throws JsonError. If `has_more` is not null, trailing
+/// text after an object sets it and is not an error.
 Json parse_exactly(std::string_view text, std::size_t levels = max_nesting,
                    bool* has_more = nullptr);
 std::optional<Json> try_parse(std::string_view text);
 
-/// The value as text. Bytes that are not valid UTF-8 become U+FFFD.
+/// Serializes the value. Invalid UTF-8 becomes U+FFFD.
 std::string json_text(const Json& json, int indent = -1);
 std::string json_text(const glomers::Message& message);
-/// The same as json_text(json).size(), but much faster.
+/// Returns json_text(json).size(), but much faster.
 std::size_t text_size(const Json& json);
 
 /// Equality as in Maelstrom: 5, 5.0 and "5" are three values; -0.0 and 0.0 are one.
 bool same_value(const Json& a, const Json& b);
-/// Equal for two values if and only if they are the same_value().
+/// Returns a string that two values share if and only if same_value() is true for them.
 std::string canonical_text(const Json& value);
 
-/// The value as text, cut short.
+/// Serializes the value for a message, and abbreviates it.
 std::string quote(const Json& value);
+
+/// Returns the value as the key of a JSON object: 3 and "3" both become "3".
+std::string key_name(const Json& key);
+
+/// Numbers distinct values 0, 1, 2, ... in order of appearance. Compares them with same_value().
+class Interner {
+ public:
+  /// Returns the value's number, and assigns the next one to a new value.
+  std::size_t number(const Json& value);
+
+  const Json& value(std::size_t number) const { return values_[number]; }
+  std::size_t size() const { return values_.size(); }
+
+ private:
+  std::vector<Json> values_;
+  std::unordered_map<std::int64_t, std::size_t> integers_;
+  std::unordered_map<std::string, std::size_t> others_;  ///< by canonical_text()
+};
 
 }  // namespace eddy

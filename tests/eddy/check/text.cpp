@@ -1,7 +1,5 @@
 #include "tests/eddy/check/text.hpp"
 
-#include <numeric>
-
 #include "glomers/json.hpp"
 
 namespace eddy {
@@ -15,27 +13,11 @@ unsigned code_point(std::string_view character) {
   return code;
 }
 
-/// DEL and the C1 controls, line separators, and the controls of the direction of text. load.js
+/// True for DEL, the C1 controls, line separators and bidirectional controls. load.js
 /// has the same list.
 bool controls_display(unsigned code) {
   return (code >= 0x7f && code <= 0x9f) || code == 0x61c || code == 0x200e || code == 0x200f ||
          (code >= 0x2028 && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069);
-}
-
-/// Levenshtein's distance. row[j] is the distance between the letters of `a` so far and the first j
-/// letters of `b`.
-std::size_t edit_distance(const std::string& a, const std::string& b) {
-  std::vector<std::size_t> row(b.size() + 1);
-  std::iota(row.begin(), row.end(), std::size_t{0});
-  for (const char letter : a) {
-    std::size_t diagonal = row[0]++;
-    for (std::size_t j = 0; j < b.size(); ++j) {
-      const std::size_t replaced = diagonal + (letter != b[j]);
-      diagonal = row[j + 1];
-      row[j + 1] = std::min({replaced, row[j] + 1, row[j + 1] + 1});
-    }
-  }
-  return row.back();
 }
 
 }  // namespace
@@ -45,7 +27,7 @@ std::string abbreviate(std::string text) {
   constexpr std::string_view dots = "...";
   if (text.size() <= max_bytes) return text;
   std::size_t end = max_bytes - dots.size();
-  while (end > 0 && (text[end] & 0xc0) == 0x80) --end;  // within a character
+  while (end > 0 && (text[end] & 0xc0) == 0x80) --end;  // do not split a UTF-8 character
   return text.substr(0, end).append(dots);
 }
 
@@ -61,7 +43,7 @@ std::string printable(std::string_view text) {
       character = text.substr(0, 1);
       result += fmt::format("\\x{:02x}", first);
     } else if (const unsigned code = code_point(character); controls_display(code)) {
-      result += fmt::format("\\u{:04x}", code);  // so JSON stays JSON
+      result += fmt::format("\\u{:04x}", code);  // keeps JSON valid
     } else {
       result += character;
     }
@@ -77,15 +59,6 @@ bool is_utf8(std::string_view text) {
   } catch (const glomers::Json::type_error&) {
     return false;
   }
-}
-
-std::string suggestion(const std::string& word, const Words& names) {
-  const auto distance = [&](const std::string& name) {
-    return name.starts_with(word) ? 0 : edit_distance(word, name);
-  };
-  const std::string nearest = std::ranges::min(names, {}, distance);
-  const bool is_near = distance(nearest) <= std::max<std::size_t>(2, word.size() / 3);
-  return is_near ? fmt::format(" (did you mean {}?)", nearest) : "";
 }
 
 std::string shell_word(const std::string& word) {

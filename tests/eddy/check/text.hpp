@@ -22,7 +22,7 @@ bool contains(const std::vector<T>& items, const std::type_identity_t<T>& item) 
   return std::find(items.begin(), items.end(), item) != items.end();
 }
 
-/// The parts between the separators. A trailing separator adds no empty part.
+/// Splits the text at each separator. A trailing separator adds no empty part.
 inline std::vector<std::string> split(const std::string& text, char separator) {
   std::vector<std::string> parts;
   std::istringstream in(text);
@@ -30,14 +30,14 @@ inline std::vector<std::string> split(const std::string& text, char separator) {
   return parts;
 }
 
-/// The text without the blanks around it, and without the CR of a Windows line end.
+/// Removes leading and trailing spaces, tabs and carriage returns.
 inline std::string trimmed(const std::string& text) {
   const auto first = text.find_first_not_of(" \t\r");
   if (first == std::string::npos) return "";
   return text.substr(first, text.find_last_not_of(" \t\r") - first + 1);
 }
 
-/// The first 200 bytes of the text, for messages. "..." replaces the rest.
+/// Shortens the text to at most 200 bytes, ending with "..." if it was longer.
 std::string abbreviate(std::string text);
 
 template <class Range>
@@ -47,14 +47,11 @@ std::string joined(const Range& items, std::string_view separator) {
 
 bool is_utf8(std::string_view text);
 
-/// The text with control characters as "\x1b" or "\u202e", except for newlines and tabs, and with
-/// invalid UTF-8 as "\xff". For text from nodes, which must not control the terminal.
+/// Escapes control characters as "\x1b" or "\u202e" (except newlines and tabs) and invalid UTF-8 as
+/// "\xff". This keeps a node's output from controlling the terminal.
 std::string printable(std::string_view text);
 
-/// " (did you mean --rate?)" if one of the names begins with the word or is spelt nearly like it.
-std::string suggestion(const std::string& word, const Words& names);
-
-/// The text quoted as one word of a shell command.
+/// Quotes the text as one word of a shell command.
 std::string shell_word(const std::string& word);
 
 }  // namespace eddy

@@ -83,13 +83,11 @@ void parse(const Flag& flag, const std::string& text, T& value) {
 
 /// The option that a word such as --rate or -w names.
 const Flag& flag_named(const std::string& word, const std::vector<Flag>& flags) {
-  Words names;
   for (const Flag& flag : flags) {
-    names.push_back("--" + flag.name);
-    if (word == names.back() || (flag.letter != 0 && word == std::string{'-', flag.letter}))
+    if (word == "--" + flag.name || (flag.letter != 0 && word == std::string{'-', flag.letter}))
       return flag;
   }
-  throw std::invalid_argument("there is no option " + word + suggestion(word, names));
+  throw std::invalid_argument("there is no option " + word + "; see --help");
 }
 
 }  // namespace

@@ -4,21 +4,11 @@
 
 #include <algorithm>
 
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/faults.hpp"
-#include "tests/eddy/check/txn/txn_models.hpp"
 #include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
-namespace {
-
-/// Elle has other names for some consistency models.
-std::string own_model_name(const std::string& name) {
-  const std::string why = why_unsupported(name);
-  require(why.empty(), why);
-  return canonical_model_name(name);
-}
-
-}  // namespace
 
 std::vector<Flag> test_flags(TestOptions& test) {
   return {
@@ -88,7 +78,7 @@ std::vector<Flag> test_flags(TestOptions& test) {
        .variable = &test.consistency_models,
        .help = "what transactions must satisfy, comma-separated",
        .choices = consistency_model_names(),
-       .convert = own_model_name},
+       .convert = canonical_model_name},
       {"log-stderr", &test.log_stderr, "print what the nodes log"},
       {"log-net-send", &test.log_net_send, "print each message when it is sent"},
       {"log-net-recv", &test.log_net_recv, "print each message when it is received"},

@@ -298,7 +298,7 @@ std::optional<Explanation> dead_thread(const MessageLog& log) {
   }
   if (node.empty()) return std::nullopt;
   const std::string text = fmt::format("an exception ended a thread of {}: {}.", node, error);
-  return Explanation{{"dead-thread", text, {}, {node}}, cause_part};
+  return Explanation{{"dead-thread", text, {}, {node}}, possible_cause};
 }
 
 /// Whether a test may have failed because nodes share nothing.
@@ -308,7 +308,7 @@ bool nodes_share_nothing(const Trial& trial) {
   const bool needs_no_sharing = options.workload == "echo" || options.workload == "unique-ids";
   if (needs_no_sharing || options.node_count == 1 || results.explanations.empty()) return false;
   const Explanation& first = results.explanations.front();
-  return trial.traffic.servers.sent == 0 && first.part == "workload" &&
+  return trial.traffic.servers.sent == 0 && first.source == "workload" &&
          first.kind != mismatched_reply;
 }
 
@@ -459,7 +459,7 @@ void add_unanswered(const MessageLog& messages, Trial& trial) {
   std::vector<Explanation>& explanations = trial.results.explanations;
   const bool comes_first = !wait.was_disturbed && 10 * requests.unanswered >= requests.received();
   explanations.insert(comes_first ? explanations.begin() : explanations.end(),
-                      {{"unanswered", text, {found->index}, {found->node}}, cause_part});
+                      {{"unanswered", text, {found->index}, {found->node}}, possible_cause});
   for (Explanation& each : explanations)
     if (each.kind == "stats" && !wait.was_disturbed) each.circumstances = "";
 }
@@ -479,7 +479,7 @@ void add_causes(const MessageLog& messages, Trial& trial) {
           "nodes sent nothing to each other or to services, so each has only its own data.",
           {},
           node_ids(options)},
-         cause_part});
+         possible_cause});
   add_unanswered(messages, trial);
   if (const auto dead = dead_thread(messages)) {
     if (results.passed())

@@ -45,7 +45,7 @@ bool only_unavailable(const Json& results) {
   std::set<Json> parts;
   for (const Json& each : results.value("explanations", Json::array()))
     parts.insert(each.value("part", ""));
-  parts.erase(cause_part);
+  parts.erase(possible_cause);
   return parts == std::set<Json>{"availability"};
 }
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/faults.hpp"
 
 namespace eddy {
@@ -111,16 +111,16 @@ Results check_test(const Trial& trial) {
     of_survivors = history_of_survivors(history);
   const History& promised = of_survivors ? *of_survivors : history;
   Results results = check_workload(checker, history, promised, {options.consistency_models});
-  check_end(history, trial.main_phase + 5s, results.workload);
-  results.others = {
+  check_final_ops(history, trial.main_phase + 5s, results.workload);
+  results.other_checks = {
       {"stats", check_stats(history, results)},
       {"availability", check_availability(trial, results.stats, options.availability)}};
   results.passes_maelstrom = !tolerance && worst_verdict(results) == Verdict::valid;
   if (tolerance && trial.first_final && results.workload.count("lost") == 0)
-    results.others["crash-tolerance"] =
+    results.other_checks["crash-tolerance"] =
         check_crash_tolerance(checker, promised, *trial.first_final);
-  add_own_parts(trial, results.others);
-  conclude(history, options.strict, results);
+  add_own_parts(trial, results.other_checks);
+  set_verdict(history, options.strict, results);
   results.faults_explain = !results.passed() && faults_explain(trial, results);
   results.notes = notes(trial, results);
   return results;

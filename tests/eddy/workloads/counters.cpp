@@ -56,12 +56,12 @@ Workload make_counter(const WorkloadOptions& options, Invocation (*next)(int, Ra
 }  // namespace
 
 WorkloadKind g_counter_kind() {
-  return {g_counter_checker(),
+  return {checker_of("g-counter"),
           [](const auto& options) { return make_counter(options, next_g_counter); }};
 }
 
 WorkloadKind pn_counter_kind() {
-  return {pn_counter_checker(),
+  return {checker_of("pn-counter"),
           [](const auto& options) { return make_counter(options, next_pn_counter); }};
 }
 

@@ -45,13 +45,14 @@ std::vector<Invocation> probe_after_faults(const History& history, Invocation pr
 }  // namespace
 
 WorkloadKind echo_kind() {
-  return {.checker = echo_checker(), .make = make_echo, .final_reads = [](const History& history) {
-            return probe_after_faults(history, {"echo", "Are you still there?"});
-          }};
+  return {
+      .checker = checker_of("echo"), .make = make_echo, .final_reads = [](const History& history) {
+        return probe_after_faults(history, {"echo", "Are you still there?"});
+      }};
 }
 
 WorkloadKind unique_ids_kind() {
-  return {.checker = unique_ids_checker(),
+  return {.checker = checker_of("unique-ids"),
           .make = make_unique_ids,
           .final_reads = [](const History& history) {
             return probe_after_faults(history, {"generate", nullptr});

@@ -226,7 +226,8 @@ std::vector<Json> read_all_logs(const History& history) {
 }  // namespace
 
 WorkloadKind kafka_kind() {
-  return {.checker = kafka_checker(), .make = make_kafka, .convergence_requests = read_all_logs};
+  return {
+      .checker = checker_of("kafka"), .make = make_kafka, .convergence_requests = read_all_logs};
 }
 
 }  // namespace eddy

@@ -107,7 +107,8 @@ std::vector<Invocation> reads_of_written_keys(const History& history) {
 }  // namespace
 
 WorkloadKind lin_kv_kind() {
-  return {.checker = lin_kv_checker(), .make = make_lin_kv, .final_reads = reads_of_written_keys};
+  return {
+      .checker = checker_of("lin-kv"), .make = make_lin_kv, .final_reads = reads_of_written_keys};
 }
 
 }  // namespace eddy

@@ -92,11 +92,11 @@ Workload make_g_set(const WorkloadOptions&) {
 }  // namespace
 
 WorkloadKind broadcast_kind() {
-  return {broadcast_checker(), make_broadcast};
+  return {checker_of("broadcast"), make_broadcast};
 }
 
 WorkloadKind g_set_kind() {
-  return {g_set_checker(), make_g_set};
+  return {checker_of("g-set"), make_g_set};
 }
 
 }  // namespace eddy

@@ -1,17 +1,19 @@
+// The checker of kafka.
+
 #include <set>
 #include <unordered_map>
+#include <utility>
 
-#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/kafka/kafka_history.hpp"
-#include "tests/eddy/check/txn/txn_cycles.hpp"
-#include "tests/eddy/check/values.hpp"
+#include "tests/eddy/check/txn/cycles.hpp"
 
 namespace eddy {
 namespace {
 
 // Errors that Maelstrom reports. ------------------------------------------------------------------
 
-/// Names the operations that first saw the message at each of its offsets, without any words.
+/// Mentions, without words, the operations that first saw the message at each of its offsets.
 Sentence sightings_of(const KafkaMessage& message) {
   Sentence sightings;
   for (const auto& [offset, op] : message.offsets) sightings += mention(*op->completion, "");
@@ -45,7 +47,7 @@ void find_inconsistent_offsets(const KafkaLog& log, CheckResult& result) {
                Sentence("{} has {} messages at offset {}: {}.", log.name(), values.size(), offset,
                         quote(values)) +
                    sightings,
-               {{"key", log.key}, {"offset", offset}, {"values", values}});
+               {{"key", log.key}, {"values", values}});
   }
 }
 
@@ -56,7 +58,7 @@ void find_lost_writes(const KafkaLog& log, CheckResult& result) {
     if (message.polled && !message.offsets.empty())
       last_polled = std::max(last_polled, message.offsets.begin()->first);
   for (const KafkaMessage& message : log.messages) {
-    // The real checker does not notice that null or false was polled.
+    // Maelstrom's checker does not notice that null or false was polled.
     const bool is_noticed = !message.value.is_null() && message.value != false;
     if (message.polled && is_noticed) continue;
     if (!message.sender || message.offsets.empty() || message.last_offset() > last_polled) continue;
@@ -73,7 +75,8 @@ void find_lost_writes(const KafkaLog& log, CheckResult& result) {
 /// unseen: polls never returned an acknowledged message, up to the end of the history. Returns
 /// their number for each key.
 Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
-  // The real checker also reports what the last operation polls of a key that appears only there.
+  // Maelstrom's checker also reports what the last operation polls of a key that appears only
+  // there.
   std::set<const KafkaLog*> logs;
   std::set<const KafkaLog*> new_logs;
   for (const KafkaOp& op : history.ops) {
@@ -98,26 +101,21 @@ Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
   return counts;
 }
 
-/// G1a, aborted read: a poll returned a message whose send had failed.
-void find_aborted_reads(const KafkaOp& op, CheckResult& result) {
-  if (!op.ok()) return;
-  for (const auto& [message, offset] : op.polls)
-    if (message->send_failed)
+/// G1a: a poll returned a message whose send had failed. precommitted-read: a transaction polled a
+/// message that it sent itself.
+void find_dirty_reads(const KafkaOp& op, CheckResult& result) {
+  bool has_precommitted_read = false;  // reported once per operation
+  for (const auto& [message, offset] : op.polls) {
+    if (op.ok() && message->send_failed)
       result.add("G1a",
                  Sentence("{} polled {}, whose send by {} had failed.", op.client(),
                           message->name(), message->sender->client()),
                  message->values());
-}
-
-/// precommitted-read: a transaction polled a message that it sent itself.
-void find_precommitted_reads(const KafkaOp& op, CheckResult& result) {
-  for (const auto& [message, offset] : op.polls) {
-    if (message->sender != &op) continue;
-    result.add(
-        "precommitted-read",
-        Sentence("{} polled its own {} before it was committed.", op.client(), message->name()),
-        message->values());
-    return;  // one for each operation
+    if (message->sender == &op && !std::exchange(has_precommitted_read, true))
+      result.add(
+          "precommitted-read",
+          Sentence("{} polled its own {} before it was committed.", op.client(), message->name()),
+          message->values());
   }
 }
 
@@ -142,10 +140,10 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
                     quote(last->value), from->first);
   Json values = message.values();
   if (delta > 1) {
-    values["skipped"] = std::next(from)->second.messages.front()->value;
     Json skipped = Json::array();
     for (auto slot = std::next(from); slot != to; ++slot)
       skipped.push_back(slot->second.messages.front()->value);
+    values["skipped"] = skipped.front();
     sentence += Sentence(" and skipped {}.", quote(skipped));
   } else {
     sentence += ", but offsets must increase.";
@@ -155,8 +153,9 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
 }
 
 /// poll-skip, nonmonotonic-poll, nonmonotonic-send: the messages that a process polls from a log
-/// must follow each other, and those that it sends must have rising offsets. Within one operation
-/// the errors are int-poll-skip, int-nonmonotonic-poll, int-send-skip and int-nonmonotonic-send.
+/// must follow each other, and those that it sends must have increasing offsets. Within one
+/// operation the errors are int-poll-skip, int-nonmonotonic-poll, int-send-skip and
+/// int-nonmonotonic-send.
 void find_order_errors(const KafkaHistory& history, CheckResult& result) {
   struct Process {
     LastMessages polled;
@@ -186,13 +185,12 @@ Sentence unsent_message(const KafkaOp& op, const KafkaRecord& polled) {
   const auto& [message, offset] = polled;
   const Json record = Json::array({offset ? Json(*offset) : Json(), message->value});
   return Sentence(
-      "{} polled {} from {}, but nobody is known to have sent message {}{}. Polls return lists of "
+      "{} polled {} from {}, but nobody is known to have sent message {}. Polls return lists of "
       "[offset, message].",
-      op.client(), quote(record), message->log->name(), quote(message->value),
-      type_mismatch(message->value));
+      op.client(), quote(record), message->log->name(), quote(message->value));
 }
 
-/// Reports why the real checker throws an exception, if it does.
+/// Reports why Maelstrom's checker would throw, if it would.
 void find_exception(const KafkaHistory& history, CheckResult& result) {
   if (!history.has_clients)
     return result.set_unknown("null-pointer", "the history has no operation of a client.");
@@ -209,8 +207,7 @@ void find_exception(const KafkaHistory& history, CheckResult& result) {
     return message.polled && !message.offsets.empty();
   };
   const auto has_acknowledged = [](const KafkaLog& log) {
-    return std::ranges::any_of(log.messages,
-                               [](const KafkaMessage& each) { return each.acknowledged; });
+    return std::ranges::any_of(log.messages, &KafkaMessage::acknowledged);
   };
   const KafkaLog* never_polled = nullptr;
   for (const KafkaOp& op : history.ops)
@@ -262,7 +259,7 @@ void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
     const KafkaOp* op = nullptr;
     std::int64_t offset = -1;
   };
-  std::map<const KafkaLog*, Polled> highest;  // of the polls that have ended
+  std::map<const KafkaLog*, Polled> highest;  // among completed polls
   for (const auto& [op, is_end] : history.events) {
     if (!op->ok()) continue;
     if (is_end) {
@@ -289,7 +286,7 @@ void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
 /// forgotten-commit: it returned none, although the process had committed one. A lower one is fine,
 /// as other clients may have committed it since.
 void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
-  Offsets highest;        // of all polls that have begun
+  Offsets highest;        // among all invoked polls
   bool all_known = true;  // false after a poll whose outcome is unknown
   std::map<std::int64_t, std::set<const KafkaLog*>> committed;  // by process
   for (const auto& [op, is_end] : history.events) {
@@ -324,8 +321,8 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
 
 // Cycles of operations. ---------------------------------------------------------------------------
 
-/// Each operation is a transaction with its position in history.ops as its number. It precedes
-/// those that polled a message of it, and those that began after it had ended.
+/// Each operation is a transaction with its position in history.ops as its number. It precedes the
+/// operations that polled one of its messages, and those that started after it had completed.
 TxnGraph build_graph(const KafkaHistory& history) {
   TxnGraph graph;
   std::unordered_map<const KafkaOp*, int> nodes;
@@ -344,12 +341,13 @@ TxnGraph build_graph(const KafkaHistory& history) {
   return graph;
 }
 
-void add_cycle(const KafkaHistory& history, const std::vector<Step>& cycle, CheckResult& result) {
+void add_cycle(const KafkaHistory& history, const std::vector<Dependency>& cycle,
+               CheckResult& result) {
   Sentence sentence;
   Json steps = Json::array();
-  for (const Step& step : cycle) {
-    const KafkaOp& op = history.ops[at(step.from)];
-    const KafkaOp& next = history.ops[at(step.to)];
+  for (const Dependency& step : cycle) {
+    const KafkaOp& op = history.ops[step.from];
+    const KafkaOp& next = history.ops[step.to];
     if (step.type == EdgeType::wr) {
       const auto polled = std::ranges::find_if(
           next.polls, [&](const auto& each) { return each.message->sender == &op; });
@@ -371,24 +369,34 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   if (!graph.has_data_edges && !graph.has_realtime_edges)
     result.add("empty-transaction-graph",
                "no operation began after another one or polled its message, so there is nothing to "
-               "judge.");
+               "check.");
   const std::vector<int> groups =
       strong_components(graph.digraph, {Phenomenon::g1c, Order::realtime});
   std::set<int> reported;  // groups of operations that precede each other
-  for (const Cycle& cycle :
-       find_cycles(graph, {{Phenomenon::g1c, Order::none}, {Phenomenon::g1c, Order::realtime}})) {
-    const int group = groups[at(cycle.steps[0].from)];
+  for (const Cycle& cycle : find_cycles(
+           graph, {{Phenomenon::g1c, Order::data_only}, {Phenomenon::g1c, Order::realtime}})) {
+    const int group = groups[cycle.steps[0].from];
     if (!reported.insert(group).second) continue;
     add_cycle(history, cycle.steps, result);
     const auto size = std::count(groups.begin(), groups.begin() + graph.txn_count, group);
-    result.add(cycle.level.order == Order::none ? "PL-2-cycle-exists" : "strong-PL-2-cycle-exists",
-               Sentence("{} operations precede each other.", size), {{"scc-size", size}});
+    result.add(cycle.cycle_class.order == Order::data_only ? "PL-2-cycle-exists"
+                                                           : "strong-PL-2-cycle-exists",
+               Sentence("{} operations precede each other.", size));
   }
 }
 
-/// Judges a history as jepsen.tests.kafka does. Figures: "error-types", "bad-error-types", "counts"
-/// (by type), "unseen" and "worst-realtime-lag". The verdict is unknown where the real checker
-/// throws an exception: "null-pointer", "index-out-of-bounds", "no-writer-of-value".
+/// Adds the figure "worst-realtime-lag": the longest time that a poll lagged behind, in seconds.
+void add_worst_lag(const KafkaHistory& history, CheckResult& result) {
+  std::int64_t worst_ns = 0;
+  for (const KafkaLag& lag : find_lags(history))
+    worst_ns = std::max(worst_ns, lag.poll->invocation->time_ns - lag.known_since_ns);
+  const double worst_s = static_cast<double>(worst_ns) / 1e9;
+  result.figures["worst-realtime-lag"]["lag"] = worst_s;
+  result.summary = fmt::format("lag         at most {:.2f} s\n", worst_s);
+}
+
+}  // namespace
+
 CheckResult check_kafka(const History& history, const CheckOptions&) {
   const KafkaHistory kafka = read_kafka_history(history);
   CheckResult result;
@@ -398,8 +406,7 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
     find_lost_writes(log, result);
   }
   for (const KafkaOp& op : kafka.ops) {
-    find_aborted_reads(op, result);
-    find_precommitted_reads(op, result);
+    find_dirty_reads(op, result);
     find_odd_polls(op, result);
   }
   const Json unseen = find_unseen_messages(kafka, result);
@@ -410,7 +417,7 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   find_exception(kafka, result);
   if (result.verdict == Verdict::unknown) return result;
 
-  // int-send-skip is no reason to fail: other sends may come between those of a transaction.
+  // int-send-skip is not an error: other sends may come between those of a transaction.
   const std::vector<std::string> errors = result.kinds();
   std::vector<std::string> bad = errors;
   std::erase(bad, "int-send-skip");
@@ -423,23 +430,6 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
     else
       result.figures["counts"][kind] = result.count(kind);
   return result;
-}
-
-bool is_log_operation(const Op& op) {
-  if (op.f != "txn") return op.f == "send" || op.f == "poll" || op.f == "assign" || op.f == "crash";
-  static const Json::json_pointer first_step("/0/0");
-  const Json& txn = op.value;
-  return txn.contains(first_step) && (txn[first_step] == "send" || txn[first_step] == "poll");
-}
-
-}  // namespace
-
-Checker kafka_checker() {
-  return {.name = "kafka",
-          .check = check_kafka,
-          .recognizes = is_log_operation,
-          .check_propagation = check_poll_propagation,
-          .check_final_reads = check_final_elements};
 }
 
 }  // namespace eddy

@@ -1,11 +1,6 @@
 #include "tests/eddy/check/kafka/kafka_history.hpp"
 
-#include <fmt/format.h>
-
 #include <stdexcept>
-
-#include "tests/eddy/check/stale_reads.hpp"
-#include "tests/eddy/check/values.hpp"
 
 namespace eddy {
 namespace {
@@ -41,6 +36,12 @@ class KafkaReader {
     } catch (const std::exception& error) {
       throw OpError(completion, fmt::format("{} (see HISTORY.md): {}", error.what(), quote(value)));
     }
+    for (const auto& [message, offset] : op.sends) {
+      message->sender = &op;
+      message->acknowledged |= op.ok();
+      message->send_failed |= op.failed();
+    }
+    for (const auto& [message, offset] : op.polls) message->polled |= op.ok();
   }
 
   /// ["send", key, message], ["send", key, [offset, message]], ["poll"] or
@@ -89,20 +90,8 @@ class KafkaReader {
   std::map<const KafkaLog*, Interner> numbers_;  ///< of its messages
 };
 
-/// Records who sent each message, and whether it was polled.
-void note_messages(const KafkaHistory& history) {
-  for (const KafkaOp& op : history.ops) {
-    for (const auto& [message, offset] : op.sends) {
-      message->sender = &op;
-      message->acknowledged |= op.ok();
-      message->send_failed |= op.failed();
-    }
-    for (const auto& [message, offset] : op.polls) message->polled |= op.ok();
-  }
-}
-
 /// Puts the messages into their logs: those that were polled, and those of sends that took effect.
-/// For a send without a reply, a poll has to show that.
+/// A send with an unknown outcome counts only if its message was polled.
 void build_logs(KafkaHistory& history) {
   const auto place = [](const std::vector<KafkaRecord>& records, const KafkaOp& op) {
     for (const auto& [message, offset] : records)
@@ -122,17 +111,8 @@ void build_logs(KafkaHistory& history) {
   }
 }
 
-// How far polls lag behind. -----------------------------------------------------------------------
-
-/// When the poll began, a message of the key had been known since `known_since_ns`, but the poll
-/// did not reach its offset.
-struct Lag {
-  const KafkaOp* poll = nullptr;
-  std::string key;
-  std::int64_t known_since_ns = 0;
-};
-
-/// The highest offset of each key that the operation sent to or polled; -1 if it found nothing.
+/// Returns the highest offset that the operation sent or polled for each key, or -1 for an empty
+/// poll.
 Offsets reached_offsets(const KafkaOp& op) {
   Offsets reached;
   for (const auto* records : {&op.sends, &op.polls})
@@ -142,9 +122,24 @@ Offsets reached_offsets(const KafkaOp& op) {
   return reached;
 }
 
-/// One for each ok poll and each key in which its process lagged behind.
-std::vector<Lag> find_lags(const KafkaHistory& history) {
-  std::vector<Lag> lags;
+}  // namespace
+
+std::string KafkaMessage::name() const {
+  return fmt::format("message {} of {}", quote(value), log->name());
+}
+
+Json KafkaMessage::values() const {
+  return {{"key", log->key}, {"value", value}};
+}
+
+KafkaHistory read_kafka_history(const History& history) {
+  KafkaHistory result = KafkaReader().read(history);
+  build_logs(result);
+  return result;
+}
+
+std::vector<KafkaLag> find_lags(const KafkaHistory& history) {
+  std::vector<KafkaLag> lags;
   // When each offset became known, by key. Offsets below one that was known already are left out.
   std::map<std::string, std::map<std::int64_t, std::int64_t>> known_since_ns;
   std::map<std::int64_t, Offsets> read_offsets;  // by process
@@ -174,56 +169,6 @@ std::vector<Lag> find_lags(const KafkaHistory& history) {
     }
   }
   return lags;
-}
-
-}  // namespace
-
-std::string KafkaMessage::name() const {
-  return fmt::format("message {} of {}", quote(value), log->name());
-}
-
-Json KafkaMessage::values() const {
-  return {{"key", log->key}, {"value", value}};
-}
-
-KafkaHistory read_kafka_history(const History& history) {
-  KafkaHistory result = KafkaReader().read(history);
-  note_messages(result);
-  build_logs(result);
-  return result;
-}
-
-void add_worst_lag(const KafkaHistory& history, CheckResult& result) {
-  double worst_s = 0;
-  Json worst = {{"time", 0.0}, {"lag", 0.0}};
-  for (const Lag& lag : find_lags(history)) {
-    const std::int64_t began_ns = lag.poll->invocation->time_ns;
-    const double seconds = static_cast<double>(began_ns - lag.known_since_ns) / 1e9;
-    if (seconds < worst_s) continue;
-    worst_s = seconds;
-    worst = {{"time", static_cast<double>(began_ns) / 1e9},
-             {"lag", seconds},
-             {"process", lag.poll->completion->process},
-             {"key", lag.key}};
-  }
-  result.figures["worst-realtime-lag"] = worst;
-  result.summary = fmt::format("lag         at most {:.2f} s\n", worst_s);
-}
-
-CheckResult check_poll_propagation(const History& history, const NetworkInfo& network) {
-  const KafkaHistory kafka = read_kafka_history(history);
-  StaleReads stale(history, network, {.limit = 3s});
-  for (const Lag& lag : find_lags(kafka)) {
-    bool found_some = false;
-    for (const auto& [message, offset] : lag.poll->polls)
-      found_some |= message->log->key == lag.key;
-    if (found_some || !stale.is_stale(*lag.poll->invocation, lag.known_since_ns)) continue;
-    stale.add(*lag.poll->invocation,
-              Sentence("polled nothing from key {}, which had had a new message since",
-                       abbreviate(lag.key)),
-              lag.known_since_ns, {{"key", lag.key}});
-  }
-  return stale.result();
 }
 
 }  // namespace eddy

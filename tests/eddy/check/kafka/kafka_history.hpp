@@ -8,8 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/findings.hpp"
+
+// Reconstructs the logs from a history of the kafka workload.
 
 namespace eddy {
 
@@ -23,7 +24,7 @@ struct KeyOrder {
 /// An offset for each key.
 using Offsets = std::map<std::string, std::int64_t, KeyOrder>;
 
-/// Sets the key's offset unless it is higher already.
+/// Raises the key's offset to at least `offset`.
 inline void update_max(Offsets& offsets, const std::string& key, std::int64_t offset) {
   std::int64_t& highest = offsets.try_emplace(key, offset).first->second;
   highest = std::max(highest, offset);
@@ -36,12 +37,12 @@ struct KafkaOp;
 struct KafkaMessage {
   const KafkaLog* log = nullptr;
   Json value;
-  /// Its offset, and the first operation that saw it there. More than one offset is an error.
+  /// Its offsets, each with the first operation that saw it there. More than one is an anomaly.
   std::map<std::int64_t, const KafkaOp*> offsets = {};
-  const KafkaOp* sender = nullptr;  ///< the last one, whatever its outcome
-  bool acknowledged = false;        ///< an operation that sent it ended as ok
+  const KafkaOp* sender = nullptr;  ///< the last operation that sent it, whatever the outcome
+  bool acknowledged = false;        ///< a send of it succeeded
   bool send_failed = false;
-  bool polled = false;  ///< by an operation that ended as ok
+  bool polled = false;  ///< a successful poll returned it
 
   std::int64_t last_offset() const { return offsets.rbegin()->first; }
   std::string name() const;  ///< "message 7 of key 3"
@@ -52,7 +53,7 @@ struct KafkaMessage {
 struct KafkaLog {
   struct Slot {
     std::ptrdiff_t position = 0;                ///< counts only offsets that are in use
-    std::vector<const KafkaMessage*> messages;  ///< to have several is an error
+    std::vector<const KafkaMessage*> messages;  ///< more than one is an anomaly
   };
 
   std::string key;
@@ -68,14 +69,14 @@ struct KafkaRecord {
   std::optional<std::int64_t> offset;
 };
 
-/// An operation that has ended: a send, a poll, a transaction (txn) of both, an assign or a crash.
+/// A completed operation: a send, a poll, a transaction (txn) of both, an assign or a crash.
 struct KafkaOp {
-  const Op* invocation = nullptr;  ///< null if the history lacks it, as it may for an info
+  const Op* invocation = nullptr;  ///< may be null for an info
   const Op* completion = nullptr;
   std::vector<KafkaRecord> sends = {};
   std::vector<KafkaRecord> polls = {};
   std::vector<const KafkaLog*> empty_polls = {};  ///< logs for which a poll returned an empty list
-  std::vector<const KafkaLog*> null_polls = {};   ///< or null instead of a list
+  std::vector<const KafkaLog*> null_polls = {};   ///< logs for which a poll returned null
   std::vector<const KafkaLog*> assigned = {};
 
   bool ok() const { return completion->type == OpType::ok; }
@@ -87,7 +88,7 @@ struct KafkaOp {
   Sentence client() const { return client_of(*completion); }
 };
 
-/// The beginning or the end of an operation.
+/// The invocation or the completion of an operation.
 struct KafkaEvent {
   const KafkaOp* op;
   bool is_end;
@@ -97,22 +98,22 @@ struct KafkaEvent {
 /// into the History.
 struct KafkaHistory {
   std::deque<KafkaLog> logs;
-  std::deque<KafkaOp> ops;         ///< in the order in which they ended
+  std::deque<KafkaOp> ops;         ///< in order of completion
   std::vector<KafkaEvent> events;  ///< in the order of the history
-  bool has_clients = false;        ///< even if none of their operations has ended
+  bool has_clients = false;        ///< true even if no operation completed
 };
 
 /// Throws OpError if a value does not have the form that HISTORY.md describes.
 KafkaHistory read_kafka_history(const History& history);
 
-/// Adds the figure "worst-realtime-lag", the longest time that a message had been known when a poll
-/// began that did not reach it:
-/// {"time": s, "lag": s}, and "process" and "key" if there was any.
-void add_worst_lag(const KafkaHistory& history, CheckResult& result);
+/// A poll that did not reach a message of the key, although the message was known when it started.
+struct KafkaLag {
+  const KafkaOp* poll = nullptr;
+  std::string key;
+  std::int64_t known_since_ns = 0;
+};
 
-/// Judges how soon messages become visible. If links that work in both directions have connected
-/// all nodes for 3 s, a poll must return something of every key in which a message beyond the
-/// poll's offset has been known for 3 s. Twenty mean latencies come on top.
-CheckResult check_poll_propagation(const History& history, const NetworkInfo& network);
+/// Returns an entry for each successful poll and each key on which its process lagged behind.
+std::vector<KafkaLag> find_lags(const KafkaHistory& history);
 
 }  // namespace eddy

@@ -1,11 +1,11 @@
+// The checker of lin-kv. It checks each key separately, as Jepsen does.
+
 #include <algorithm>
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/checker.hpp"
-#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/lin_kv/linearizability.hpp"
-#include "tests/eddy/check/values.hpp"
 
 namespace eddy {
 namespace {
@@ -19,10 +19,10 @@ Json value_of(const Op& op) {
   return op.value.size() > 1 ? op.value[1] : Json();
 }
 
-/// Judges the operations on one key.
+/// Checks the operations on one key.
 class KeyChecker {
  public:
-  /// Maelstrom ignores replies that say that the key has no value. If `strict`, they are reads.
+  /// Maelstrom ignores replies that say the key has no value. If `strict`, they count as reads.
   KeyChecker(const Json& key, bool strict) : key_(key), strict_(strict) {}
 
   const Json& key() const { return key_; }
@@ -33,48 +33,51 @@ class KeyChecker {
     ops_.emplace_back(&op, other);
   }
 
-  /// Returns null if the key is linearizable, and otherwise its entry in the result.
+  /// Returns null if the key is linearizable, and otherwise its entry in the figure "keys".
   Json check(CheckResult& result) {
     try {
-      for (const auto& [op, other] : ops_) add_operation(*op, other);
-      const Linearizability found = linearizability(operations_, values_.number(nullptr));
-      if (found.verdict == Verdict::valid) return nullptr;
+      const Linearizability found = search();
       if (found.verdict == Verdict::invalid) return explain(found, result);
-      throw CheckerError("too-many-orders",
-                         "too many operations were open at the same time to try all their orders");
+      if (found.verdict == Verdict::unknown)
+        throw CheckerError("too-many-orders", "too many operations were in flight at once");
     } catch (const CheckerError& error) {
-      result.add(error.code, Sentence("key {} cannot be judged: {}.", quote(key_), error.sentence),
+      result.add(error.code, Sentence("key {} cannot be checked: {}.", quote(key_), error.sentence),
                  {{"key", key_}});
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
+    if (has_ignored_reply_) check_strictly(result);
+    return nullptr;
   }
 
+ private:
   /// Checks a linearizable key again, this time with the replies that Maelstrom ignores.
   void check_strictly(CheckResult& result) const {
-    if (!has_ignored_reply_) return;
     KeyChecker strict(key_, /*strict=*/true);
     strict.ops_ = ops_;
-    for (const auto& [op, other] : ops_) strict.add_operation(*op, other);
-    const Linearizability found =
-        linearizability(strict.operations_, strict.values_.number(nullptr));
+    const Linearizability found = strict.search();
     if (found.verdict == Verdict::invalid)
       result.add_strict_only("missing-key", strict.describe(found), {{"key", key_}});
     if (found.verdict == Verdict::unknown)
       result.add_strict_only("missing-key-unknown",
-                             Sentence("the replies that key {} has no value cannot be judged: too "
-                                      "many operations were open at the same time.",
+                             Sentence("the replies that key {} has no value cannot be checked: too "
+                                      "many operations were in flight at once.",
                                       quote(key_)),
                              {{"key", key_}});
   }
 
- private:
-  /// Whether the operation ended with a reply that the key has no value.
-  static bool found_no_value(const Op& end) {
-    if (end.type == OpType::ok) return end.f == "read" && value_of(end).is_null();
-    return end.type == OpType::fail && end.f != "write" && end.has_error("key-does-not-exist");
+  Linearizability search() {
+    for (const auto& [op, other] : ops_) add_operation(*op, other);
+    return linearizability(operations_, values_.number(nullptr));
   }
 
-  /// Where this throws, Maelstrom's checker throws an exception, too.
+  /// Whether the reply says that the key has no value.
+  static bool found_no_value(const Op& reply) {
+    if (reply.type == OpType::ok) return reply.f == "read" && value_of(reply).is_null();
+    return reply.type == OpType::fail && reply.f != "write" &&
+           reply.has_error("key-does-not-exist");
+  }
+
+  /// Throws CheckerError where Maelstrom's checker throws.
   void add_operation(const Op& op, const Op* other) {
     if (op.type != OpType::invoke) {
       if (op.type != OpType::info && !other)
@@ -125,7 +128,7 @@ class KeyChecker {
     return {RegisterOp::Kind::cas, values_.number(to), values_.number(from)};
   }
 
-  /// The last operation that succeeded before this one; null if there is none.
+  /// Returns the last successful completion before this one, or null.
   const Op* previous_ok(const Op& op) const {
     const Op* previous = nullptr;
     for (const auto& [other, begun] : ops_)
@@ -133,7 +136,7 @@ class KeyChecker {
     return previous;
   }
 
-  /// Describes the operation that fits into no order. It is a read or a cas.
+  /// Describes the read or cas that cannot be linearized.
   Sentence describe(const Linearizability& found) const {
     const RegisterOp& stuck = operations_[*found.stuck];
     const Op& op = *completions_[*found.stuck];
@@ -150,44 +153,38 @@ class KeyChecker {
     return sentence;
   }
 
-  /// Reports that operation, and returns the key's entry in the result.
+  /// Reports the operation that cannot be linearized, and returns the key's entry: "op" and
+  /// "previous-ok" are the indices of its completion and of the one before. "orders" has an order
+  /// for each value that the key may hold, as a list of [index of an invocation, resulting value].
   Json explain(const Linearizability& found, CheckResult& result) const {
     const Op& op = *completions_[*found.stuck];
     const Op* const previous = previous_ok(op);
-    Json held = Json::array();
     Json orders = Json::array();
     for (const auto& [value, order] : found.orders) {
-      held.push_back(values_.value(value));
       Json& steps = orders.emplace_back(Json::array());
       for (const auto& step : order)
-        steps.push_back({operations_[step.op].call, values_.value(step.held)});
+        steps.push_back({operations_[step.op].call, values_.value(step.value)});
     }
-    result.add("not-linearizable", describe(found), {{"key", key_}, {"held", held}});
-    return {{"key", key_},    {"valid", false},
-            {"op", op.index}, {"previous-ok", previous ? Json(previous->index) : Json()},
-            {"held", held},   {"orders", orders}};
+    result.add("not-linearizable", describe(found), {{"key", key_}});
+    return {{"key", key_},
+            {"valid", false},
+            {"op", op.index},
+            {"previous-ok", previous ? Json(previous->index) : Json()},
+            {"orders", orders}};
   }
 
   Json key_;
   bool strict_;
   bool has_ignored_reply_ = false;
-  std::vector<std::pair<const Op*, const Op*>> ops_;  ///< each with its other half
-  std::set<std::int64_t> lost_processes_;             ///< that had an unknown outcome
+  std::vector<std::pair<const Op*, const Op*>> ops_;  ///< each with its completion or invocation
+  std::set<std::int64_t> lost_processes_;             ///< processes with an unknown outcome
   Interner values_;
   std::vector<RegisterOp> operations_;
-  std::vector<const Op*> completions_;  ///< of the operations
+  std::vector<const Op*> completions_;  ///< parallel to operations_
 };
 
-/// Each key must be linearizable on its own, as in Jepsen's linearizable-register. An operation
-/// that failed is left out. One with an unknown outcome may take effect at any later time, or
-/// never. A read of null and the error key-does-not-exist are left out, too; where they cannot be
-/// true, the finding is strict-only.
-///
-/// Figures: "key-count", "failures" (the invalid keys) and "keys". That has an entry for each key
-/// that is not valid, with "key", "valid", and "error" or: "op" and "previous-ok" (indices of the
-/// first ok that fits into no order, and of the ok before it), "held" (the values that the key may
-/// hold then) and "orders" (for each of them an order that leads to it, as a list of [index of an
-/// invocation, value afterwards]).
+}  // namespace
+
 CheckResult check_lin_kv(const History& history, const CheckOptions&) {
   const std::vector<std::size_t> pairs = pair_ops(history);
   Interner numbers;
@@ -211,31 +208,13 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
   Json failures = Json::array();
   for (KeyChecker& key : keys) {
     Json entry = key.check(result);
-    if (entry.is_null()) {
-      key.check_strictly(result);
-      continue;
-    }
-    if (result.count("not-linearizable") > failures.size()) failures.push_back(key.key());
+    if (entry.is_null()) continue;
+    if (entry["valid"] == false) failures.push_back(key.key());
     entries.push_back(std::move(entry));
   }
-  result.figures = {{"failures", failures}, {"keys", entries}, {"key-count", keys.size()}};
+  result.figures = {{"failures", failures}, {"keys", entries}};
   if (failures.empty() && !entries.empty()) result.verdict = Verdict::unknown;
   return result;
-}
-
-/// Only lin-kv's reads have a value when they begin.
-bool is_register_operation(const Op& op) {
-  return op.f == "write" || op.f == "cas" ||
-         (op.f == "read" && op.type == OpType::invoke && op.value.is_array());
-}
-
-}  // namespace
-
-Checker lin_kv_checker() {
-  return {.name = "lin-kv",
-          .check = check_lin_kv,
-          .recognizes = is_register_operation,
-          .check_final_reads = check_final_keys};
 }
 
 }  // namespace eddy

@@ -11,23 +11,23 @@ namespace {
 /// A set of operations that are open at the same time. Each has a slot for as long as it is open.
 using OpSet = std::bitset<256>;
 
-/// A state that explains the history so far.
+/// A state that explains the history so far. In this file, a write may also be a cas.
 struct Configuration {
-  std::size_t held = 0;  ///< by the register
-  OpSet linearized;      ///< open changes that have taken effect and will end
-  /// Open reads that have not found their value yet, and changes without an end that have taken
-  /// effect. The fewer of these there are, the more can follow.
+  std::size_t value = 0;  ///< of the register
+  OpSet linearized;       ///< open writes that have taken effect and will end
+  /// Open reads that have not found their value yet, and writes without an end that have taken
+  /// effect. A configuration with fewer of these allows more continuations.
   OpSet pending;
   std::vector<Linearizability::Step> order;  ///< the last steps that led here, if they are kept
 };
 
-/// Configurations without those that another one makes superfluous.
+/// A set of configurations in which none subsumes another.
 class ConfigurationSet {
  public:
   /// Returns false if everything that can follow this configuration can also follow one that is
   /// already in the set.
   bool add(const Configuration& added) {
-    std::vector<Configuration>& alike = by_state_[{added.held, added.linearized}];
+    std::vector<Configuration>& alike = by_state_[{added.value, added.linearized}];
     for (const Configuration& other : alike)
       if ((other.pending & ~added.pending).none()) return false;
     std::erase_if(
@@ -47,7 +47,7 @@ class ConfigurationSet {
   }
 
  private:
-  using Key = std::pair<std::size_t, OpSet>;  ///< held and linearized
+  using Key = std::pair<std::size_t, OpSet>;  ///< value and linearized
 
   struct Hash {
     std::size_t operator()(const Key& state) const {
@@ -68,13 +68,13 @@ class Search {
         keeps_orders_(keeps_orders),
         earlier_equivalents_(ops.size()),
         slot_(ops.size()) {
-    configurations_.push_back({.held = initial, .linearized = {}, .pending = {}, .order = {}});
+    configurations_.push_back({.value = initial, .linearized = {}, .pending = {}, .order = {}});
   }
 
   Linearizability run() {
     std::vector<std::pair<std::size_t, std::uint32_t>> events;  // position and operation
     for (std::uint32_t op = 0; op < ops_.size(); ++op) {
-      if (!ops_[op].end && ops_[op].changes_nothing()) continue;
+      if (!ops_[op].end && ops_[op].is_read_only()) continue;
       events.emplace_back(ops_[op].call, op);
       if (ops_[op].end) events.emplace_back(*ops_[op].end, op);
     }
@@ -94,7 +94,7 @@ class Search {
   void begin(std::uint32_t op) {
     while (used_slots_[slot_[op]]) ++slot_[op];
     used_slots_.set(slot_[op]);
-    if (ops_[op].changes_nothing()) {
+    if (ops_[op].is_read_only()) {
       open_reads_.push_back(op);
       for (Configuration& configuration : configurations_) {
         configuration.pending.set(slot_[op]);
@@ -104,18 +104,18 @@ class Search {
     }
     if (!ops_[op].end) {
       const auto equivalent =
-          std::find_if(open_changes_.rbegin(), open_changes_.rend(),
+          std::find_if(open_writes_.rbegin(), open_writes_.rend(),
                        [&](std::uint32_t other) { return are_equivalent(op, other); });
-      if (equivalent != open_changes_.rend()) earlier_equivalents_[op] = *equivalent;
+      if (equivalent != open_writes_.rend()) earlier_equivalents_[op] = *equivalent;
     }
-    open_changes_.push_back(op);
+    open_writes_.push_back(op);
   }
 
-  /// Finds all configurations in which the operation has taken effect, after as many other changes
-  /// as that needs.
+  /// Finds all configurations in which the operation has taken effect, possibly after other open
+  /// writes.
   Verdict end(std::uint32_t op) {
     ConfigurationSet found;
-    // Those with few pending operations come first, because they make others superfluous.
+    // Those with few pending operations come first, because they subsume others.
     std::multimap<std::size_t, Configuration> next;
     const auto visit = [&](Configuration configuration) {
       if (!found.add(configuration) || has_taken_effect(op, configuration)) return;
@@ -125,8 +125,8 @@ class Search {
     while (!next.empty()) {
       if (found.added() > max_configurations_) return Verdict::unknown;
       const Configuration now = std::move(next.extract(next.begin()).mapped());
-      for (const std::uint32_t change : open_changes_)
-        if (can_follow(change, now)) visit(after(change, now));
+      for (const std::uint32_t write : open_writes_)
+        if (can_follow(write, now)) visit(after(write, now));
     }
     configurations_ = found.all();
     const auto has_failed = [&](const Configuration& each) { return !has_taken_effect(op, each); };
@@ -135,28 +135,27 @@ class Search {
     for (Configuration& configuration : configurations_) configuration.linearized.reset(slot_[op]);
     used_slots_.reset(slot_[op]);
     std::erase(open_reads_, op);
-    std::erase(open_changes_, op);
+    std::erase(open_writes_, op);
     return Verdict::valid;
   }
 
   bool has_taken_effect(std::uint32_t op, const Configuration& configuration) const {
-    return ops_[op].changes_nothing() ? !configuration.pending.test(slot_[op])
-                                      : configuration.linearized.test(slot_[op]);
+    return ops_[op].is_read_only() ? !configuration.pending.test(slot_[op])
+                                   : configuration.linearized.test(slot_[op]);
   }
 
-  bool can_follow(std::uint32_t change, const Configuration& now) const {
-    if (!ops_[change].fits(now.held)) return false;
-    if (ops_[change].end) return !now.linearized.test(slot_[change]);
-    const std::optional<std::uint32_t>& equivalent = earlier_equivalents_[change];
-    return !now.pending.test(slot_[change]) &&
-           (!equivalent || now.pending.test(slot_[*equivalent]));
+  bool can_follow(std::uint32_t write, const Configuration& now) const {
+    if (!ops_[write].is_enabled(now.value)) return false;
+    if (ops_[write].end) return !now.linearized.test(slot_[write]);
+    const std::optional<std::uint32_t>& equivalent = earlier_equivalents_[write];
+    return !now.pending.test(slot_[write]) && (!equivalent || now.pending.test(slot_[*equivalent]));
   }
 
-  Configuration after(std::uint32_t change, const Configuration& now) const {
+  Configuration after(std::uint32_t write, const Configuration& now) const {
     Configuration then = now;
-    then.held = ops_[change].value;
-    (ops_[change].end ? then.linearized : then.pending).set(slot_[change]);
-    add_step(then, change);
+    then.value = ops_[write].value;
+    (ops_[write].end ? then.linearized : then.pending).set(slot_[write]);
+    add_step(then, write);
     settle_reads(then);
     return then;
   }
@@ -164,7 +163,7 @@ class Search {
   /// Lets open reads take effect if the register holds their value.
   void settle_reads(Configuration& configuration) const {
     for (const std::uint32_t read : open_reads_) {
-      if (!ops_[read].fits(configuration.held) || !configuration.pending.test(slot_[read]))
+      if (!ops_[read].is_enabled(configuration.value) || !configuration.pending.test(slot_[read]))
         continue;
       configuration.pending.reset(slot_[read]);
       add_step(configuration, read);
@@ -176,11 +175,11 @@ class Search {
     if (!keeps_orders_) return;
     std::vector<Linearizability::Step>& order = configuration.order;
     if (order.size() == max_steps) order.erase(order.begin());
-    order.push_back({op, static_cast<std::uint32_t>(configuration.held)});
+    order.push_back({op, static_cast<std::uint32_t>(configuration.value)});
   }
 
-  /// Changes without an end that do the same can be exchanged for each other, so they only have to
-  /// be tried in the order in which they began.
+  /// Equal writes without an end are interchangeable, so the search tries them only in order of
+  /// invocation.
   bool are_equivalent(std::uint32_t a, std::uint32_t b) const {
     return !ops_[b].end && ops_[a].kind == ops_[b].kind && ops_[a].value == ops_[b].value &&
            (ops_[a].kind != RegisterOp::Kind::cas || ops_[a].from == ops_[b].from);
@@ -190,7 +189,7 @@ class Search {
     if (verdict == Verdict::unknown) return {.verdict = verdict};
     Linearizability found = {.verdict = verdict, .stuck = op};
     for (const Configuration& configuration : configurations_)
-      found.orders.try_emplace(configuration.held, configuration.order);
+      found.orders.try_emplace(configuration.value, configuration.order);
     return found;
   }
 
@@ -200,7 +199,7 @@ class Search {
   std::vector<std::optional<std::uint32_t>> earlier_equivalents_;  ///< by operation
   std::vector<std::size_t> slot_;  ///< by operation; free again after its end
   OpSet used_slots_;
-  std::vector<std::uint32_t> open_changes_;
+  std::vector<std::uint32_t> open_writes_;
   std::vector<std::uint32_t> open_reads_;
   std::vector<Configuration> configurations_;
 };
@@ -209,7 +208,7 @@ class Search {
 
 Linearizability linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
                                 std::size_t max_configurations) {
-  // Orders only explain a failure, and keeping one for every configuration takes long.
+  // Tracking orders is slow, and they are only needed to explain a failure.
   const Linearizability found = Search(ops, initial, max_configurations, false).run();
   if (found.verdict != Verdict::invalid) return found;
   return Search(ops, initial, max_configurations, true).run();

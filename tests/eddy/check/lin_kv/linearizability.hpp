@@ -10,44 +10,41 @@
 
 namespace eddy {
 
-/// An operation on a register. Numbers stand for the values.
+/// An operation on a register. Values are interned as numbers.
 struct RegisterOp {
   enum class Kind { read, write, cas };
 
   Kind kind = Kind::read;
   std::size_t value = 0;  ///< what was read or written; for a cas, the new value
   std::size_t from = 0;   ///< for a cas, the value that it requires
-  std::size_t call = 0;   ///< position in the history
+  std::size_t call = 0;   ///< position of its invocation in the history
   /// Position of its completion. Without one, the operation may take effect at any later time or
   /// never.
   std::optional<std::size_t> end = {};
 
   /// Whether it can take effect if the register holds this value.
-  bool fits(std::size_t held) const {
+  bool is_enabled(std::size_t held) const {
     return kind == Kind::write || held == (kind == Kind::read ? value : from);
   }
 
-  bool changes_nothing() const {
-    return kind == Kind::read || (kind == Kind::cas && from == value);
-  }
+  bool is_read_only() const { return kind == Kind::read || (kind == Kind::cas && from == value); }
 };
 
 struct Linearizability {
   struct Step {
-    std::uint32_t op = 0;    ///< position in the list of operations
-    std::uint32_t held = 0;  ///< what the register holds afterwards
+    std::uint32_t op = 0;     ///< position in the list of operations
+    std::uint32_t value = 0;  ///< the register's value afterwards
   };
 
   Verdict verdict = Verdict::valid;
-  /// If the verdict is invalid: the first operation, by its end, that fits into no order.
+  /// If the verdict is invalid: the first operation, by completion, that cannot be linearized.
   std::optional<std::size_t> stuck = {};
-  /// Then also, for each value that the register may hold at that time, an order that leads to it:
-  /// its last 50 steps.
+  /// For each value that the register may hold at that point, the last 50 steps that lead to it.
   std::map<std::size_t, std::vector<Step>> orders = {};
 };
 
-/// Looks for an order of the operations, each between its call and its end, that explains all of
-/// them. `initial` is the first value of the register.
+/// Searches for an order of the operations, each between its call and its end, that explains all of
+/// them. `initial` is the register's initial value.
 ///
 /// The search follows calls and ends through the history and keeps all configurations that explain
 /// it so far: the value of the register and the open operations that have taken effect

@@ -2,7 +2,7 @@
 #include <sstream>
 
 #include "tests/catch.hpp"
-#include "tests/eddy/check/kafka/kafka_history.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/tests/test_findings.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 
@@ -41,7 +41,7 @@ History log_history(const std::string& text) {
 }
 
 CheckResult check_log(const std::string& text) {
-  return check(kafka_checker(), log_history(text));
+  return check(checker_of("kafka"), log_history(text));
 }
 
 const std::string sent = "0 send 0 1; 0 send 1 2; 0 send 2 3;";  ///< three messages
@@ -107,7 +107,7 @@ TEST_CASE("what Maelstrom's checker for kafka overlooks is strict-only") {
   const auto overlooked = [](const std::string& text, const Json& committed = nullptr) {
     History history = log_history(text);
     history.back().committed = committed;
-    return strict_only_kinds(check(kafka_checker(), history));
+    return strict_only_kinds(check(checker_of("kafka"), history));
   };
   using Kinds = std::vector<std::string>;
   CHECK(overlooked("0 send 5 1; 1 poll 5 1; 2 send 3 2; 3 poll 3 2 5 1") == Kinds{"late-insert"});
@@ -125,7 +125,7 @@ TEST_CASE("what Maelstrom's checker for kafka overlooks is strict-only") {
 TEST_CASE("the worst lag is the longest time for which a poll missed a known message") {
   const Json lag =
       check_log("0 send 0 1; 0 send 1 2; 1 poll 0 1; 1 poll 1 2").figures["worst-realtime-lag"];
-  CHECK(lag == Json{{"time", 0.005}, {"lag", 0.001}, {"process", 1}, {"key", "k"}});
+  CHECK(lag == Json{{"lag", 0.001}});
 }
 
 TEST_CASE("a kafka operation with a malformed value is refused") {
@@ -133,7 +133,7 @@ TEST_CASE("a kafka operation with a malformed value is refused") {
                             R"([["poll",{"k":7}]])", R"([["poll",{"k":[["0",1]]}]])"}) {
     CAPTURE(value);
     CHECK_THROWS_AS(
-        check(kafka_checker(), Script().invoke(0, "poll").ok(0, Json::parse(value)).history()),
+        check(checker_of("kafka"), Script().invoke(0, "poll").ok(0, Json::parse(value)).history()),
         OpError);
   }
 }

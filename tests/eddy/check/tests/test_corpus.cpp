@@ -154,7 +154,7 @@ void check_case(const LabelledCase& labelled) {
       to_json(check(checker_of(labelled.workload), labelled.history, labelled.options));
   INFO(labelled.name);
   CHECK(label_differences(labelled, result) == std::vector<std::string>{});
-  CHECK_FALSE(other_workload(labelled.history, checker_of(labelled.workload)));
+  CHECK_NOTHROW(require_workload(checker_of(labelled.workload), labelled.history));
   check_texts(labelled.history, result);
   // Every verdict other than valid has an explanation.
   CHECK((result["valid"] == true || result.contains("explanations")));

@@ -12,7 +12,7 @@ using namespace eddy;
 namespace {
 
 CheckResult with_final_read(Script script, const Json& value) {
-  return pn_counter_checker().check(script.read(9, value).final().history(), {});
+  return checker_of("pn-counter").check(script.read(9, value).final().history(), {});
 }
 
 /// Why Maelstrom's checker fails on that history; empty if it does not.
@@ -67,7 +67,7 @@ TEST_CASE("the acceptable sums are those of all subsets of indefinite adds") {
       for (const std::int64_t sum : without) expected.insert(sum + delta);
     }
     std::set<std::int64_t> found;
-    const CheckResult result = pn_counter_checker().check(script.history(), {});
+    const CheckResult result = checker_of("pn-counter").check(script.history(), {});
     for (const Json& range : result.figures["acceptable"])
       for (auto sum = range[0].get<std::int64_t>(); sum <= range[1]; ++sum) found.insert(sum);
     REQUIRE(found == expected);
@@ -90,8 +90,7 @@ TEST_CASE("a wrong sum is explained") {
   CHECK(
       contains(explain(unknown, 7), "but no combination of the adds with unknown outcomes gives"));
   CHECK(contains(explain(unknown, 151), "but the adds sum to at least 0 and at most 150."));
-  CHECK(contains(explain(adds_of({0, 1, 2, 3}), 4),
-                 "but the adds sum to 6. The difference of 2 equals the add of process 2."));
+  CHECK(contains(explain(adds_of({0, 1, 2, 3}), 4), "but the adds sum to 6."));
   CHECK(contains(explain(adds_of({4, 4}), 9), "but the adds sum to 8."));
 }
 
@@ -120,9 +119,9 @@ TEST_CASE("strange reads of a counter are strict-only") {
 }
 
 TEST_CASE("after a kill a counter may go back") {
-  CHECK(pn_counter_checker()
+  CHECK(checker_of("pn-counter")
             .check(adds_of({2}).read(1, 2).read(1, 0).history(), {})
             .count("went-back") == 1);
   const Script killed = adds_of({2}).read(1, 2).fault("kill").read(1, 0);
-  CHECK(pn_counter_checker().check(killed.history(), {}).findings.empty());
+  CHECK(checker_of("pn-counter").check(killed.history(), {}).findings.empty());
 }

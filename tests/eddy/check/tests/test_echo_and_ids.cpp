@@ -10,7 +10,7 @@ using namespace eddy;
 
 namespace {
 
-CheckResult check_echo(const Json& payload, const Json& reply) {
+CheckResult check_echo_reply(const Json& payload, const Json& reply) {
   return check(checker_of("echo"), Script().invoke(0, "echo", payload).ok(0, reply).history());
 }
 
@@ -23,9 +23,9 @@ CheckResult check_ids(const std::vector<Json>& ids) {
 }  // namespace
 
 TEST_CASE("an echo must return what was sent, with the same type") {
-  CHECK(check_echo("hi", {{"type", "echo_ok"}, {"echo", "hi"}}).verdict == Verdict::valid);
+  CHECK(check_echo_reply("hi", {{"type", "echo_ok"}, {"echo", "hi"}}).verdict == Verdict::valid);
   for (const Json& wrong : {Json("5"), Json(5.0), Json(6), Json()}) {
-    const CheckResult result = check_echo(5, {{"echo", wrong}});
+    const CheckResult result = check_echo_reply(5, {{"echo", wrong}});
     CHECK(result.verdict == Verdict::invalid);
     CHECK(result.figures["error-count"] == 1);
     CHECK(result.count("echo") == 1);

@@ -36,7 +36,7 @@ bool has_order(const std::vector<RegisterOp>& ops, std::vector<bool>& done, std:
     }
   if (all_done) return true;
   for (std::size_t i = 0; i < ops.size(); ++i) {
-    if (done[i] || ops[i].call > first_end || !ops[i].fits(held)) continue;
+    if (done[i] || ops[i].call > first_end || !ops[i].is_enabled(held)) continue;
     done[i] = true;
     const bool found =
         has_order(ops, done, ops[i].kind == RegisterOp::Kind::read ? held : ops[i].value);

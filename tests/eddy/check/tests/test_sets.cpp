@@ -8,7 +8,7 @@ using namespace eddy;
 namespace {
 
 CheckResult check_set(const Script& script) {
-  return check(g_set_checker(), script.history());
+  return check(checker_of("g-set"), script.history());
 }
 
 Script one_add() {
@@ -46,7 +46,7 @@ TEST_CASE("a lost element is explained") {
     op.client = "c" + std::to_string(op.process + 1);
     op.node = "n" + std::to_string(op.process);
   }
-  CHECK(first_finding(check(g_set_checker(), history)) ==
+  CHECK(first_finding(check(checker_of("g-set"), history)) ==
         "lost: c2 of n1 did not read value 7, 10.3 s after n0 had acknowledged it.");
 }
 
@@ -80,5 +80,5 @@ TEST_CASE("strange reads of a set are strict-only") {
   for (const char* kind : {"repeated", "failed-but-read"}) CHECK(result.count(kind) == 1);
   CHECK(strict_only_kinds(result).size() == 3);  // and a value that nobody added
   CHECK(check_set(one_add().read(1, nullptr).read(1, {7})).count("null-list") == 1);
-  CHECK_THROWS_AS(check(broadcast_checker(), Script().read(0, 5).history()), OpError);
+  CHECK_THROWS_AS(check(checker_of("broadcast"), Script().read(0, 5).history()), OpError);
 }

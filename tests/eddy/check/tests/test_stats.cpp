@@ -1,5 +1,5 @@
 #include "tests/catch.hpp"
-#include "tests/eddy/check/stats.hpp"
+#include "tests/eddy/check/results.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 
 using namespace eddy;

@@ -5,8 +5,7 @@
 #include "glomers/random.hpp"
 #include "tests/catch.hpp"
 #include "tests/eddy/check/tests/test_txn_script.hpp"
-#include "tests/eddy/check/txn/rw_register.hpp"
-#include "tests/eddy/check/txn/txn_cycles.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 
 using namespace eddy;
 
@@ -21,12 +20,12 @@ class PlainGraph {
       : history_(history), order_(order) {}
 
   bool related(int a, int b, EdgeType type) const {
-    const Txn& from = history_.txns[at(a)];
-    const Txn& to = history_.txns[at(b)];
+    const Txn& from = history_.txns[a];
+    const Txn& to = history_.txns[b];
     if (a == b) return false;
     const auto same = [](int v, int w) { return v == w; };
     const auto follows = [this](int v, int w) {
-      const std::vector<int>& next = order_.next[at(v)];
+      const std::vector<int>& next = order_.next[v];
       return std::find(next.begin(), next.end(), w) != next.end();
     };
     if (type == EdgeType::wr) return any_pair(from.writes, to.reads, same);
@@ -37,15 +36,15 @@ class PlainGraph {
            (type == EdgeType::realtime || from.invocation->process == to.invocation->process);
   }
 
-  bool has_cycle(Level level) const {
+  bool has_cycle(CycleClass kind) const {
     std::vector<EdgeType> types = {EdgeType::ww};
-    if (level.phenomenon >= Phenomenon::g1c) types.push_back(EdgeType::wr);
-    if (level.phenomenon == Phenomenon::g2) types.push_back(EdgeType::rw);
-    if (level.order == Order::process) types.push_back(EdgeType::process);
-    if (level.order == Order::realtime) types.push_back(EdgeType::realtime);
+    if (kind.phenomenon >= Phenomenon::g1c) types.push_back(EdgeType::wr);
+    if (kind.phenomenon == Phenomenon::g2) types.push_back(EdgeType::rw);
+    if (kind.order == Order::process) types.push_back(EdgeType::process);
+    if (kind.order == Order::realtime) types.push_back(EdgeType::realtime);
     Matrix reach = matrix(types);
     // For snapshot isolation, an rw step may only follow a step of another kind.
-    if (level.phenomenon == Phenomenon::nonadjacent)
+    if (kind.phenomenon == Phenomenon::nonadjacent)
       add(reach, Matrix(reach), matrix({EdgeType::rw}));
     for (std::size_t length = 1; length < reach.size(); length *= 2)
       add(reach, Matrix(reach), Matrix(reach));
@@ -64,11 +63,11 @@ class PlainGraph {
 
   Matrix matrix(const std::vector<EdgeType>& types) const {
     const int n = static_cast<int>(history_.txns.size());
-    Matrix result(at(n), std::vector<bool>(at(n)));
+    Matrix result(n, std::vector<bool>(n));
     for (int a = 0; a < n; ++a)
       for (int b = 0; b < n; ++b)
         for (const EdgeType type : types)
-          if (related(a, b, type)) result[at(a)][at(b)] = true;
+          if (related(a, b, type)) result[a][b] = true;
     return result;
   }
 
@@ -112,12 +111,12 @@ std::string random_txns(Random& random) {
 }  // namespace
 
 TEST_CASE("cycles are found exactly where the definitions have them") {
-  std::vector<Level> levels;
-  for (const Order order : {Order::none, Order::process, Order::realtime})
+  std::vector<CycleClass> classes;
+  for (const Order order : {Order::data_only, Order::process, Order::realtime})
     for (const Phenomenon phenomenon :
          {Phenomenon::g0, Phenomenon::g1c, Phenomenon::nonadjacent, Phenomenon::g2})
-      levels.push_back({phenomenon, order});
-  std::vector<int> cyclic(levels.size());
+      classes.push_back({phenomenon, order});
+  std::vector<int> cyclic(classes.size());
   constexpr int histories = 2000;
   Random random(1);
   for (int i = 0; i < histories; ++i) {
@@ -129,19 +128,19 @@ TEST_CASE("cycles are found exactly where the definitions have them") {
     const PlainGraph plain(history, order);
     TxnGraph graph = build_txn_graph(history, order);
     graph.self_readers.clear();
-    const std::vector<Cycle> cycles = find_cycles(graph, levels);
+    const std::vector<Cycle> cycles = find_cycles(graph, classes);
     for (const Cycle& cycle : cycles) {
       for (std::size_t j = 0; j < cycle.steps.size(); ++j) {
-        const Step& step = cycle.steps[j];
+        const Dependency& step = cycle.steps[j];
         REQUIRE(plain.related(step.from, step.to, step.type));
         REQUIRE(step.to == cycle.steps[(j + 1) % cycle.steps.size()].from);
       }
     }
-    for (std::size_t j = 0; j < levels.size(); ++j) {
+    for (std::size_t j = 0; j < classes.size(); ++j) {
       const bool found = std::any_of(cycles.begin(), cycles.end(), [&](const Cycle& cycle) {
-        return cycle.level.within(levels[j]);
+        return cycle.cycle_class.within(classes[j]);
       });
-      REQUIRE(found == plain.has_cycle(levels[j]));
+      REQUIRE(found == plain.has_cycle(classes[j]));
       cyclic[j] += found ? 1 : 0;
     }
   }
@@ -154,7 +153,7 @@ TEST_CASE("one cycle is reported for each group of transactions") {
     const History ops = txn_history(script);
     const TxnHistory history = read_register_txns(ops);
     const TxnGraph graph = build_txn_graph(history, order_register_versions(history));
-    return find_cycles(graph, {{Phenomenon::g2, Order::none}}).size();
+    return find_cycles(graph, {{Phenomenon::g2, Order::data_only}}).size();
   };
   const std::string fractured = "0 txn w x 1, w y 1 \n 1 txn r x, r y 1 \n";
   CHECK(count(fractured + "2 txn r x, r y 1") == 1);

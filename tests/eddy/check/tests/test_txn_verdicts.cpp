@@ -1,10 +1,10 @@
 // The verdicts on transactions over registers. corpus_test compares far more histories with Elle.
 
 #include "tests/catch.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/tests/test_findings.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/tests/test_txn_script.hpp"
-#include "tests/eddy/check/txn/txn_models.hpp"
 
 using namespace eddy;
 
@@ -122,14 +122,6 @@ TEST_CASE("other anomalies are explained in a sentence") {
       "a transaction that then wrote another one.");
 }
 
-TEST_CASE("a value whose write is missing from the reply was not made up") {
-  const CheckResult result =
-      check_script("0 invoke w x 1, w x 2 \n 0 ok w x 1 \n 1 txn r x 2", "read-uncommitted");
-  CHECK(result.findings.at("garbage-read")[0].text ==
-        "process 1 read 2 from key \"x\", which no reply acknowledged: process 0 had requested to "
-        "write it.");
-}
-
 TEST_CASE("what Elle overlooks is strict-only") {
   const auto overlooked = [](const std::string& history) {
     return strict_only_kinds(check_script("9 txn r a, w a 1 \n" + history, "read-uncommitted"));
@@ -140,7 +132,6 @@ TEST_CASE("what Elle overlooks is strict-only") {
   CHECK(overlooked("0 txn r x 7, w x 7") == Kinds{"future-read"});
   CHECK(overlooked("1 txn w x 5 \n 0 txn r x, r x 5") == Kinds{"internal-null"});
   CHECK(overlooked("0 txn w x 1 \n 0 txn r x") == Kinds{"forgotten-key"});
-  CHECK(overlooked("0 txn w x 1 \n 1 txn w x 1") == Kinds{"duplicate-write"});
 }
 
 TEST_CASE("a history that Elle cannot judge is unknown") {

@@ -1,6 +1,6 @@
 #include "tests/catch.hpp"
+#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/findings.hpp"
-#include "tests/eddy/check/values.hpp"
 
 using namespace eddy;
 

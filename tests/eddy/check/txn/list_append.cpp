@@ -1,18 +1,20 @@
+// The checker of txn-list-append, after Kingsbury and Alvaro, "Elle: inferring isolation anomalies
+// from experimental observations", 2020. A list reveals the order of its appends, so all
+// dependencies are known, except those of appends that nobody read.
+
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
-#include <vector>
 
-#include "tests/eddy/check/crash_tolerance.hpp"
-#include "tests/eddy/check/txn/txn_anomalies.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {
 
 using List = std::vector<int>;  ///< elements, as versions
 
-/// Like all of this checker, it throws CheckerError where Elle throws. `appended` collects the
+/// Throws CheckerError where Elle throws. `appended` collects the
 /// elements of all invocations.
 MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, TxnHistory& history) {
   static const Json null;
@@ -65,40 +67,42 @@ class ListChecker {
       : history_(history), verdict_(verdict), longest_(history.keys.size()) {
     for (const Txn& txn : history_.txns)
       for (const MicroOp& micro_op : txn.completed) {
-        List& longest = longest_[at(history_.key_number(micro_op.version))];
+        List& longest = longest_[history_.key_number(micro_op.version)];
         if (micro_op.elements.size() >= longest.size()) longest = micro_op.elements;
       }
-    // If nobody read a key that has only one append, Elle takes this for the whole list.
+    // If nobody read a key that has only one append, Elle assumes that this is the whole list.
     std::vector<List> elements(history.keys.size());
-    for (int version = 0; version < static_cast<int>(history.versions.size()); ++version)
-      if (!history.is_initial(version))
-        elements[at(history.key_number(version))].push_back(version);
+    for (int version = 0; version < std::ssize(history.versions); ++version)
+      if (!history.is_initial(version)) elements[history.key_number(version)].push_back(version);
     for (std::size_t key = 0; key < longest_.size(); ++key)
       if (longest_[key].empty() && elements[key].size() == 1) longest_[key] = elements[key];
   }
 
-  /// The elements of the longest list in their order, then those that nobody read.
+  /// Orders the elements as in the longest list, followed by those that nobody read.
   VersionOrder order_versions() const {
     VersionOrder order = index_accesses(history_);
     std::set<int> seen;
     List last;  // by key
-    for (int key = 0; key < static_cast<int>(longest_.size()); ++key) {
+    for (int key = 0; key < std::ssize(longest_); ++key) {
       last.push_back(history_.initial(key));
-      for (const int element : longest_[at(key)])
+      for (const int element : longest_[key])
         if (seen.insert(element).second)
-          order.next[at(std::exchange(last.back(), element))].push_back(element);
+          order.next[std::exchange(last.back(), element)].push_back(element);
     }
-    for (int element = 0; element < static_cast<int>(history_.versions.size()); ++element)
-      if (!order.writers[at(element)].empty() && seen.count(element) == 0)
-        order.next[at(last[at(history_.key_number(element))])].push_back(element);
+    for (int element = 0; element < std::ssize(history_.versions); ++element)
+      if (!order.writers[element].empty() && !seen.contains(element))
+        order.next[last[history_.key_number(element)]].push_back(element);
     return order;
   }
 
   void find_anomalies() {
     find_dirty_updates();
-    find_incompatible_orders();
-    each_read([&](const Txn& txn, const MicroOp& read) { find_duplicates(txn, read); });
     for (const Txn& txn : history_.txns) {
+      for (const MicroOp& read : txn.completed) {
+        if (read.is_write || !history_.is_in_graph(txn)) continue;
+        find_incompatible_order(txn, read);
+        find_duplicates(txn, read);
+      }
       if (!txn.ok()) continue;
       find_future_read(txn);
       find_internal(txn);
@@ -107,14 +111,6 @@ class ListChecker {
   }
 
  private:
-  /// Calls f(txn, read) for the reads of all transactions in the graph.
-  template <class F>
-  void each_read(const F& f) const {
-    for (const Txn& txn : history_.txns)
-      for (const MicroOp& micro_op : txn.completed)
-        if (history_.is_in_graph(txn) && !micro_op.is_write) f(txn, micro_op);
-  }
-
   Sentence read_text(const Txn& txn, const MicroOp& read) const {
     return Sentence("{} read {} from key {}", client_of(*txn.invocation),
                     read.is_null ? "null" : quote(history_.list_of(read.elements)),
@@ -134,9 +130,8 @@ class ListChecker {
         if (writer == writers.end())
           throw CheckerError(
               "no-writer-of-element",
-              Sentence("a list from key {} has {}{}, which no completed transaction appended",
-                       quote(history_.key_of(element)), quote(history_.value_of(element)),
-                       type_mismatch(history_.value_of(element))));
+              Sentence("a list from key {} has {}, which no completed transaction appended",
+                       quote(history_.key_of(element)), quote(history_.value_of(element))));
         if (writer->second->failed()) dirty = element;
         if (dirty < 0 || !writer->second->ok()) continue;
         verdict_.add(
@@ -152,21 +147,19 @@ class ListChecker {
     }
   }
 
-  /// `incompatible-order`: a list is not the beginning of the longest one. One for each key.
-  void find_incompatible_orders() {
-    std::set<int> reported;  // keys
-    each_read([&](const Txn& txn, const MicroOp& read) {
-      const int key = history_.key_number(read.version);
-      const List& longest = longest_[at(key)];
-      if (std::equal(read.elements.begin(), read.elements.end(), longest.begin())) return;
-      if (!reported.insert(key).second) return;
-      verdict_.add("incompatible-order",
-                   Sentence("{}, which is not the beginning of {}, a list that was read as well.",
-                            read_text(txn, read), quote(history_.list_of(longest))),
-                   {{"key", history_.key_of(read.version)}});
-    });
+  /// `incompatible-order`: a list is not a prefix of the longest one. Reported once per key.
+  void find_incompatible_order(const Txn& txn, const MicroOp& read) {
+    const int key = history_.key_number(read.version);
+    const List& longest = longest_[key];
+    if (std::equal(read.elements.begin(), read.elements.end(), longest.begin())) return;
+    if (!incompatible_keys_.insert(key).second) return;
+    verdict_.add("incompatible-order",
+                 Sentence("{}, which is not a prefix of {}, another list that was read.",
+                          read_text(txn, read), quote(history_.list_of(longest))),
+                 {{"key", history_.key_of(read.version)}});
   }
 
+  /// `duplicate-elements`: a list contains an element twice.
   void find_duplicates(const Txn& txn, const MicroOp& read) {
     std::set<int> seen;
     List repeated;
@@ -188,7 +181,7 @@ class ListChecker {
     for (const MicroOp& micro_op : txn.completed) {
       if (micro_op.is_write) later.erase(micro_op.version);
       for (const int element : micro_op.elements) {
-        if (later.count(element) == 0) continue;
+        if (!later.contains(element)) continue;
         return verdict_.add("future-read",
                             Sentence("{}, which has {} before the transaction itself appends it.",
                                      read_text(txn, micro_op), quote(history_.value_of(element))),
@@ -197,7 +190,7 @@ class ListChecker {
     }
   }
 
-  /// `internal`: a list does not fit what the transaction itself read and appended before.
+  /// `internal`: a list contradicts what the transaction itself read and appended before.
   void find_internal(const Txn& txn) {
     struct Expected {
       List end;
@@ -228,7 +221,7 @@ class ListChecker {
     }
   }
 
-  /// Strict-only: a list lacks what the process had read or appended in an earlier
+  /// `forgotten-element`: a list lacks what the process had read or appended in an earlier
   /// transaction.
   void find_forgotten_elements(const Txn& txn) {
     auto& known = known_[txn.invocation->process];
@@ -237,7 +230,7 @@ class ListChecker {
       const std::set<int> seen(read.elements.begin(), read.elements.end());
       const std::set<int>& expected = known[history_.key_number(read.version)];
       const auto missing =
-          std::ranges::find_if(expected, [&](int element) { return seen.count(element) == 0; });
+          std::ranges::find_if(expected, [&](int element) { return !seen.contains(element); });
       if (missing == expected.end()) continue;
       verdict_.result.add_strict_only(
           "forgotten-element",
@@ -257,32 +250,19 @@ class ListChecker {
   const TxnHistory& history_;
   TxnVerdict& verdict_;
   std::vector<List> longest_;  ///< the longest list that was read, by key
+  std::set<int> incompatible_keys_;
   /// What the ok transactions of each process have read or appended, by key.
   std::map<std::int64_t, std::map<int, std::set<int>>> known_;
 };
 
-/// Judges transactions that append to lists and read whole lists, as Elle's list-append does
-/// (Kingsbury and Alvaro, "Elle: inferring isolation anomalies from experimental observations",
-/// 2020). A list shows the order in which its elements were appended, so all dependencies between
-/// transactions are known except those of appends that nobody read.
-///
-/// The result is that of check_txn_rw_register(). A history in which no transaction depends on
-/// another one is unknown.
+}  // namespace
+
 CheckResult check_txn_list_append(const History& history, const CheckOptions& options) {
   TxnVerdict verdict(options);
   const TxnHistory txns = read_append_txns(history);
   ListChecker checker(txns, verdict);
   checker.find_anomalies();
   return check_txns(txns, checker.order_versions(), verdict);
-}
-
-}  // namespace
-
-Checker txn_list_append_checker() {
-  return {.name = "txn-list-append",
-          .check = check_txn_list_append,
-          .recognizes = [](const Op& op) { return is_txn(op, "append"); },
-          .check_final_reads = check_final_elements};
 }
 
 }  // namespace eddy

@@ -1,14 +1,11 @@
-#include "tests/eddy/check/txn/rw_register.hpp"
+// The checker of txn-rw-register: elle.rw-register with :wfr-keys?, as Maelstrom runs it.
 
 #include <algorithm>
 #include <map>
 #include <set>
-#include <string>
-#include <vector>
+#include <utility>
 
-#include "tests/eddy/check/crash_tolerance.hpp"
-#include "tests/eddy/check/stale_reads.hpp"
-#include "tests/eddy/check/txn/txn_anomalies.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {
@@ -38,8 +35,7 @@ void find_external_accesses(const TxnHistory& history, Txn& txn) {
     if (version != none) txn.writes.push_back(version);
 }
 
-/// Writes follow reads: a transaction that read one version and wrote another one says that the
-/// latter is newer.
+/// Writes follow reads: if a transaction read one version and wrote another, the latter is newer.
 void add_writes_after_reads(const TxnHistory& history, VersionOrder& order) {
   for (const Txn& txn : history.txns) {
     if (!txn.ok()) continue;
@@ -49,41 +45,24 @@ void add_writes_after_reads(const TxnHistory& history, VersionOrder& order) {
       const auto write = writes.find(history.key_number(read));
       if (write == writes.end() || history.is_initial(read) || history.is_initial(write->second))
         continue;
-      order.next[at(read)].push_back(write->second);
+      order.next[read].push_back(write->second);
     }
   }
 }
 
-/// The groups of versions that contradict each other, as each is newer than the others.
+/// Returns the groups of versions in which each is newer than the others.
 std::vector<std::vector<int>> cyclic_versions(const VersionOrder& order) {
   Digraph graph(static_cast<int>(order.next.size()));
   for (int version = 0; version < graph.node_count(); ++version)
-    for (const int next : order.next[at(version)]) graph.add_edge(version, next, EdgeType::ww);
+    for (const int next : order.next[version]) graph.add_edge(version, next, EdgeType::ww);
   const std::vector<int> component = strong_components(graph, {});
   std::map<int, std::vector<int>> members;  // by component
   for (int version = 0; version < graph.node_count(); ++version)
-    members[component[at(version)]].push_back(version);
+    members[component[version]].push_back(version);
   std::vector<std::vector<int>> groups;
   for (const auto& [number, versions] : members)
     if (versions.size() > 1) groups.push_back(versions);
   return groups;
-}
-
-void add_initial_versions(const TxnHistory& history, VersionOrder& order) {
-  for (int version = 0; version < static_cast<int>(history.versions.size()); ++version)
-    if (!history.is_initial(version) && !order.writers[at(version)].empty())
-      order.next[at(history.initial(history.key_number(version)))].push_back(version);
-}
-
-void report_cyclic_versions(const TxnHistory& history, const std::vector<int>& versions,
-                            TxnVerdict& verdict) {
-  const Json values = history.list_of(versions);
-  const Json& key = history.key_of(versions.front());
-  verdict.add("cyclic-versions",
-              Sentence("key {} cannot have had the values {} in any order: each was read by a "
-                       "transaction that then wrote another one.",
-                       quote(key), quote(values)),
-              {{"key", key}, {"values", values}});
 }
 
 /// `internal`: a read differs from the last access of the key in the same transaction. A null that
@@ -106,42 +85,23 @@ void find_internal(const TxnHistory& history, const Txn& txn, TxnVerdict& verdic
   }
 }
 
-// Anomalies that Maelstrom does not report; TXN.md describes each. --------------------------------
-
-using Writers = std::vector<std::set<const Txn*>>;  ///< by version; in the order of the history
-
-void find_duplicate_writes(const TxnHistory& history, const Writers& writers, CheckResult& result) {
-  for (int version = 0; version < std::ssize(writers); ++version) {
-    const auto count = std::ranges::count(writers[at(version)], false, &Txn::failed);
-    if (count < 2) continue;
-    result.add_strict_only(
-        "duplicate-write",
-        Sentence("{} transactions wrote {} to key {}. The first was that of {}.", count,
-                 quote(history.value_of(version)), quote(history.key_of(version)),
-                 client_of(*(*writers[at(version)].begin())->invocation)),
-        values_of(history, version));
-  }
-}
-
-void find_unwritten_reads(const TxnHistory& history, const Writers& writers, CheckResult& result) {
-  std::map<int, const Txn*> requested;  // by version: the first that was to write it
+/// garbage-read: nobody wrote the value. future-read: only the reader itself wrote it, later.
+void find_unwritten_reads(const TxnHistory& history, CheckResult& result) {
+  std::vector<std::set<const Txn*>> writers(history.versions.size());
   for (const Txn& txn : history.txns)
-    for (const MicroOp& write : txn.invoked) requested.emplace(write.version, &txn);
+    for (const MicroOp& micro_op : txn.micro_ops())
+      if (micro_op.is_write) writers[micro_op.version].insert(&txn);
   for (const Txn& txn : history.txns) {
     if (!txn.ok()) continue;
     std::set<int> written;
     for (const auto& [is_write, is_null, version, elements] : txn.completed) {
       if (is_write) written.insert(version);
       if (is_write || is_null) continue;
-      const std::set<const Txn*>& by = writers[at(version)];
+      const std::set<const Txn*>& by = writers[version];
       if (by.empty()) {
-        Sentence why = "nobody ever wrote.";
-        if (requested.contains(version))
-          why = Sentence("no reply acknowledged: {} had requested to write it.",
-                         client_of(*requested[version]->invocation));
         result.add_strict_only("garbage-read",
-                               Sentence("{}{}, which {}", read_sentence(history, txn, version),
-                                        type_mismatch(history.value_of(version)), why),
+                               Sentence("{}, which no transaction is known to have written.",
+                                        read_sentence(history, txn, version)),
                                values_of(history, version));
       } else if (by.size() == 1 && by.contains(&txn) && !written.contains(version)) {
         result.add_strict_only(
@@ -153,6 +113,7 @@ void find_unwritten_reads(const TxnHistory& history, const Writers& writers, Che
   }
 }
 
+/// forgotten-key: a process read null from a key that it had seen with a value.
 void find_forgotten_keys(const TxnHistory& history, CheckResult& result) {
   std::map<std::int64_t, std::set<int>> known_keys;  // by process: keys that had a value
   for (const Txn& txn : history.txns) {
@@ -180,60 +141,6 @@ bool has_mixed_key_types(const TxnHistory& history) {
   return false;
 }
 
-/// Judges transactions over registers by the requested models, as elle.rw-register with :wfr-keys?
-/// does in Maelstrom. TXN.md lists the differences. Figure: "anomaly-types", the names of the
-/// anomalies that a model forbids. Throws std::invalid_argument for an unknown model, and
-/// HistoryError for an operation that is not a transaction.
-CheckResult check_txn_rw_register(const History& history, const CheckOptions& options) {
-  TxnVerdict verdict(options);
-  const TxnHistory txns = read_register_txns(history);
-  const VersionOrder order = order_register_versions(txns);
-  for (int version = 0; version < static_cast<int>(txns.versions.size()); ++version)
-    if (order.writers[at(version)].size() > 1 && !order.readers[at(version)].empty())
-      throw CheckerError(
-          "written-by-more-than-one-op",
-          Sentence("several transactions wrote {} to key {}, so it is unclear whose write was read",
-                   quote(txns.value_of(version)), quote(txns.key_of(version))));
-  if (has_mixed_key_types(txns))
-    throw CheckerError("mixed-key-types", "the keys of the history have different JSON types");
-
-  for (const Txn& txn : txns.txns)
-    if (txn.ok()) find_internal(txns, txn, verdict);
-  for (const std::vector<int>& versions : order.cyclic)
-    report_cyclic_versions(txns, versions, verdict);
-  Writers writers(txns.versions.size());
-  for (const Txn& txn : txns.txns)
-    for (const MicroOp& micro_op : txn.micro_ops())
-      if (micro_op.is_write) writers[at(micro_op.version)].insert(&txn);
-  find_duplicate_writes(txns, writers, verdict.result);
-  find_unwritten_reads(txns, writers, verdict.result);
-  find_forgotten_keys(txns, verdict.result);
-  return check_txns(txns, order, verdict);
-}
-
-/// Judges how soon writes become visible: once all nodes could reach each other for 5 s, no read
-/// may return null 5 s after a write to the register was acknowledged. Twenty mean latencies are
-/// added.
-CheckResult check_register_propagation(const History& history, const NetworkInfo& network) {
-  StaleReads stale(history, network, {.limit = 5s});
-  std::map<std::string, std::int64_t> written_ns;  // by key: when its first write was acknowledged
-  for_each_ok(history, [&](const Op& begin, const Op& end) {
-    for (const Json& micro_op : end.value) {
-      const std::string key = json_text(micro_op[1]);
-      if (micro_op[0] != "r") {
-        written_ns.emplace(key, end.time_ns);
-        continue;
-      }
-      const auto written = written_ns.find(key);
-      if (!micro_op[2].is_null() || written == written_ns.end()) continue;
-      if (stale.is_stale(begin, written->second))
-        stale.add(begin, Sentence("read null from key {}, which had been written at", key),
-                  written->second, {{"key", micro_op[1]}});
-    }
-  });
-  return stale.result();
-}
-
 }  // namespace
 
 TxnHistory read_register_txns(const History& history) {
@@ -247,16 +154,40 @@ VersionOrder order_register_versions(const TxnHistory& history) {
   add_writes_after_reads(history, order);
   order.cyclic = cyclic_versions(order);
   if (!order.cyclic.empty()) order.next.assign(order.next.size(), {});
-  add_initial_versions(history, order);
+  // Every version that was written follows the initial one.
+  for (int version = 0; version < std::ssize(history.versions); ++version)
+    if (!history.is_initial(version) && !order.writers[version].empty())
+      order.next[history.initial(history.key_number(version))].push_back(version);
   return order;
 }
 
-Checker txn_rw_register_checker() {
-  return {.name = "txn-rw-register",
-          .check = check_txn_rw_register,
-          .recognizes = [](const Op& op) { return is_txn(op, "w"); },
-          .check_propagation = check_register_propagation,
-          .check_final_reads = check_final_registers};
+CheckResult check_txn_rw_register(const History& history, const CheckOptions& options) {
+  TxnVerdict verdict(options);
+  const TxnHistory txns = read_register_txns(history);
+  const VersionOrder order = order_register_versions(txns);
+  for (int version = 0; version < std::ssize(txns.versions); ++version)
+    if (order.writers[version].size() > 1 && !order.readers[version].empty())
+      throw CheckerError(
+          "written-by-more-than-one-op",
+          Sentence("several transactions wrote {} to key {}, so it is unclear whose write was read",
+                   quote(txns.value_of(version)), quote(txns.key_of(version))));
+  if (has_mixed_key_types(txns))
+    throw CheckerError("mixed-key-types", "the keys of the history have different JSON types");
+
+  for (const Txn& txn : txns.txns)
+    if (txn.ok()) find_internal(txns, txn, verdict);
+  for (const std::vector<int>& versions : order.cyclic) {
+    const Json values = txns.list_of(versions);
+    const Json& key = txns.key_of(versions.front());
+    verdict.add("cyclic-versions",
+                Sentence("key {} cannot have had the values {} in any order: each was read by a "
+                         "transaction that then wrote another one.",
+                         quote(key), quote(values)),
+                {{"key", key}, {"values", values}});
+  }
+  find_unwritten_reads(txns, verdict.result);
+  find_forgotten_keys(txns, verdict.result);
+  return check_txns(txns, order, verdict);
 }
 
 }  // namespace eddy

@@ -104,15 +104,14 @@ TEST_CASE("input that is no history is refused with its place") {
   CHECK(contains(error("-w kafka --consistency-models sloppy", ids({1, 2})), "sloppy"));
 }
 
-TEST_CASE("the history of another workload is recognized") {
+TEST_CASE("the history of another workload is refused") {
   CheckCommand eddy;
   CHECK(eddy.check("-w g-counter", ids({1, 2})) == 254);
-  CHECK(contains(eddy.output(), "this looks like a history of unique-ids, not of g-counter"));
+  CHECK(contains(eddy.output(), "not a history of g-counter, which has no operation `generate`"));
   Script kafka;
   kafka.invoke(0, "txn", Json::parse(R"([["send","1",1]])"));
   kafka.ok(0, Json::parse(R"([["send","1",[0,1]]])"));
-  eddy.check("-w txn-rw-register", text_of(kafka));
-  CHECK(contains(eddy.output(), "a history of kafka"));
+  CHECK(eddy.check("-w txn-rw-register", text_of(kafka)) == 254);
 }
 
 TEST_CASE("several models are separated by commas, and all must hold") {

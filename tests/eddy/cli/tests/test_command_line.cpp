@@ -44,7 +44,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
   CommandLine eddy;
   const std::pair<std::string, const char*> cases[] = {
       {"", "a command is missing"},
-      {"tets -w echo", "did you mean test?"},
+      {"tets -w echo", "there is no command 'tets'"},
       {"test", "lin-kv needs two clients"},
       {"test -w ecko --simulate", "ecko"},
       {"test -w ./bank.py --simulate", "no workload './bank.py' and no such file"},
@@ -52,7 +52,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w echo --simulate --rate fast", "fast"},
       {"test -w echo --simulate --seed 18446744073709551616", "--seed"},
       {"test -w echo --seeds 5 --bin " EDDY_BROKEN_NODE, "--simulate"},
-      {simulated + "-w echo --time-limt 5", "did you mean --time-limit?"},
+      {simulated + "-w echo --time-limt 5", "there is no option --time-limt"},
       {"test -w echo --bin 'python3 x.py'", "one file, and the program's arguments follow --"},
       {simulated + "-w echo --rate inf", "--rate"},
       {simulated + "-w echo --test-count 0", "must be from 1 to"},

@@ -108,7 +108,7 @@ const std::vector<Stranger>& strangers() {
       {"slips.py",
        "-w broadcast --node-count 1" + short_test + "-- no_final_read",
        valid,
-       {"what a node had at the end was not judged"}},
+       {"a node's final state was not checked"}},
       {"slips.py",
        slip_test + "text_id",
        invalid,
@@ -136,7 +136,7 @@ const std::vector<Stranger>& strangers() {
       {"slips.py",
        kafka_slip_test + "text_messages",
        unknown,
-       {"why         no-writer-of-value", "(text, not a number)"}},
+       {"why         no-writer-of-value", "nobody is known to have sent message \""}},
   };
   return all;
 }

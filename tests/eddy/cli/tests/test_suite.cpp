@@ -173,6 +173,7 @@ TEST_CASE("a suite passes Maelstrom its own options, and reads its results") {
 mkdir -p store/latest
 echo "$@" >store/latest/arguments
 echo '{:net {:valid? true}, :workload {:valid? false}, :valid? false}' >store/latest/results.edn
+echo '{:workload :echo}' >store/latest/jepsen.log
 cat >store/latest/history.edn <<END
 {:type :invoke, :f :echo, :value "a", :time 1, :process 0, :index 0}
 {:type :ok, :f :echo, :value {:echo "b", :type "echo_ok", :in_reply_to 1}, :time 2, :process 0, :index 1}

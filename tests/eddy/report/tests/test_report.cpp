@@ -361,7 +361,9 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
 {:type :invoke, :f :read, :value nil, :time 3000000, :process 1, :index 2, :final? true}
 {:type :ok, :f :read, :value [3], :time 4000000, :process 1, :index 3, :final? true}
 )");
-  directory.add("jepsen.log", "{:rate 10\n :time-limit 2,\n :concurrency 2\n :nodes [\"n0\"]}");
+  directory.add(
+      "jepsen.log",
+      "{:workload :broadcast,\n :rate 10\n :time-limit 2,\n :concurrency 2\n :nodes [\"n0\"]}");
   directory.add("results.edn",
                 "{:net {:servers {:msgs-per-op 1.5}, :valid? true}, :workload {:valid? :unknown}, "
                 ":valid? false}");

@@ -134,7 +134,7 @@ TEST_CASE("a valid test says if nothing was judged at its end") {
   for (const auto& [workload, value] :
        {std::pair("g-counter", Json(1)), std::pair("g-set", Json::array({1}))}) {
     const Script load = Script().invoke(0, "add", 1).ok(0).read(0, value).at_ms(11'000);
-    const std::string note = "at the end was not judged";
+    const std::string note = "final state was not checked";
     CHECK(contains(report(workload, Script(load).invoke(0, "read").info(0)), note));
     CHECK_FALSE(contains(report(workload, Script(load).read(0, value)), note));
   }

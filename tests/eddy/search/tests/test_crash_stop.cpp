@@ -70,7 +70,7 @@ TEST_CASE("nodes that keep their data in memory pass as declared, but are not du
     const Results results = run_trial(options).results;
     INFO(command_line(options) << "\n" << summary(results));
     CHECK(results.passed());
-    CHECK(results.others.contains("crash-tolerance"));
+    CHECK(results.other_checks.contains("crash-tolerance"));
   }
 }
 

@@ -181,7 +181,7 @@ TEST_CASE("schedules that are skipped as equivalent would pass", "[.slow]") {
 
 TEST_CASE("a script may only have the operations of its workload") {
   CHECK_THROWS_WITH(tiny("broadcast", "n0 raed", 2, {}),
-                    "--script: broadcast has no operation 'raed' (did you mean read?)\n"
+                    "--script: broadcast has no operation 'raed'\n"
                     "An example for broadcast: --script 'n0 broadcast 0; n1 broadcast 1; n0 read'");
   for (const char* wrong : {"n0 send 1", R"(n0 send [["send",1,1]])", "n0 poll", "n0 assign [1]"})
     CHECK_THROWS_AS(tiny("kafka", wrong, 2, {}), std::invalid_argument);

@@ -1,9 +1,10 @@
+// The checkers of echo and unique-ids.
+
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "tests/eddy/check/checker.hpp"
-#include "tests/eddy/check/values.hpp"
+#include "tests/eddy/check/built_in.hpp"
 
 namespace eddy {
 namespace {
@@ -30,8 +31,8 @@ Json range_of(const Ops& generated) {
   return Json::array({least, greatest});
 }
 
-/// Returns [[id, count], ...] of the 48 most frequent duplicates, sorted by id. Of equally frequent
-/// ones it prefers the greatest.
+/// Returns [[id, count], ...] of the 48 most frequent duplicates, sorted by id. Ties go to the
+/// greater id.
 Json most_frequent(const Duplicates& duplicates) {
   std::vector<std::pair<Json, Ops>> ids(duplicates.rbegin(), duplicates.rend());
   std::ranges::stable_sort(
@@ -44,15 +45,30 @@ Json most_frequent(const Duplicates& duplicates) {
 }
 
 void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
-  Sentence sentence("{} got the id {}, which {} had got before.", client_of(*ops[1]), quote(id),
-                    client_of(*ops[0]));
+  Sentence sentence("{} got the id {}, which {} had already received.", client_of(*ops[1]),
+                    quote(id), client_of(*ops[0]));
   if (ops.size() > 2) sentence += Sentence(" It was generated {} times.", ops.size());
-  result.add("duplicated", sentence, {{"id", id}, {"times", ops.size()}});
+  result.add("duplicated", sentence, {{"id", id}});
 }
 
-/// No id may be generated twice; ids differ if their values or types do. Figures:
-/// "attempted-count", "acknowledged-count", "duplicated-count", "duplicated", "range". The verdict
-/// is unknown if the ids cannot be compared with each other ("not-comparable").
+}  // namespace
+
+CheckResult check_echo(const History& history, const CheckOptions&) {
+  CheckResult result;
+  for (const auto& [request, reply] : completed_ops(history)) {
+    if (reply.type == OpType::info) continue;
+    const Json echoed = reply.value.is_object() ? reply.value.value("echo", Json()) : Json();
+    if (same_value(request.value, echoed)) continue;
+    const std::string got = reply.type == OpType::ok ? quote(echoed)
+                            : reply.error.is_null()  ? "an error"
+                                                     : "the error " + quote(reply.error);
+    result.add("echo",
+               Sentence("{} sent {} and got {}.", client_of(request), quote(request.value), got));
+  }
+  result.figures["error-count"] = result.count("echo");
+  return result;
+}
+
 CheckResult check_unique_ids(const History& history, const CheckOptions&) {
   std::size_t attempted = 0;
   Ops generated;
@@ -70,7 +86,7 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
 
   CheckResult result;
   result.figures = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
-  if (const std::size_t null = numbers.number(nullptr); null < ops_by_id.size())  // else it is new
+  if (const std::size_t null = numbers.number(nullptr); null < ops_by_id.size())  // seen before
     result.add_strict_only("null-id",
                            client_of(*ops_by_id[null][0]) + " got null, which is not an id.");
   std::erase_if(ops_by_id, [](const Ops& ops) { return ops.size() < 2; });
@@ -86,14 +102,6 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
     result.set_unknown(error.code, error.sentence + ", so the ids have no range.");
   }
   return result;
-}
-
-}  // namespace
-
-Checker unique_ids_checker() {
-  return {.name = "unique-ids", .check = check_unique_ids, .recognizes = [](const Op& op) {
-            return op.f == "generate";
-          }};
 }
 
 }  // namespace eddy

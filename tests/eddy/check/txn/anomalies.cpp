@@ -1,14 +1,13 @@
-#include "tests/eddy/check/txn/txn_anomalies.hpp"
-
-#include <fmt/format.h>
+// The consistency models, and the anomalies that registers and lists have in common.
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <stdexcept>
 #include <tuple>
-#include <unordered_map>
 #include <utility>
+
+#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {
@@ -19,10 +18,11 @@ void add_dirty_read(const TxnHistory& history, const std::string& anomaly, const
   verdict.add(anomaly,
               Sentence("{} read {} from key {}, which {} {}{}", client_of(*reader.invocation),
                        quote(history.value_of(version)), quote(history.key_of(version)),
-                       client_of(*writer.invocation), wrote(history), why),
+                       client_of(*writer.invocation), history.write_verb(), why),
               values_of(history, version));
 }
 
+/// G1a: a successful transaction read what a failed one wrote.
 void find_reads_of_failed_writes(const TxnHistory& history, TxnVerdict& verdict) {
   std::unordered_map<int, const Txn*> writers;  // by version
   for (const Txn& txn : history.txns)
@@ -45,8 +45,9 @@ void find_reads_of_failed_writes(const TxnHistory& history, TxnVerdict& verdict)
   }
 }
 
+/// G1b: a transaction read a version that its writer went on to overwrite.
 void find_intermediate_reads(const TxnHistory& history, TxnVerdict& verdict) {
-  // By version, the last transaction that wrote its key again, and in which op that is.
+  // For each version, the last transaction that overwrote it itself, and the op that shows this.
   std::unordered_map<int, std::pair<const Txn*, const Op*>> overwriters;
   for (const Txn& txn : history.txns) {
     for (const auto* micro_ops : {&txn.invoked, &txn.completed}) {
@@ -76,6 +77,7 @@ void find_intermediate_reads(const TxnHistory& history, TxnVerdict& verdict) {
   }
 }
 
+/// lost-update: several transactions read the same version of a key and then wrote the key.
 void find_lost_updates(const TxnHistory& history, TxnVerdict& verdict) {
   constexpr std::size_t max_shown = 8;
   using Seen = std::tuple<int, bool, std::vector<int>>;  // version, is_null, elements
@@ -88,7 +90,7 @@ void find_lost_updates(const TxnHistory& history, TxnVerdict& verdict) {
       const int key = history.key_number(micro_op.version);
       if (!micro_op.is_write) {
         first_reads.try_emplace(key, &micro_op);
-      } else if (first_reads.count(key) > 0 && updated.insert(key).second) {
+      } else if (first_reads.contains(key) && updated.insert(key).second) {
         const MicroOp& read = *first_reads[key];
         updates[{read.version, read.is_null, read.elements}].push_back(&txn);
       }
@@ -105,12 +107,12 @@ void find_lost_updates(const TxnHistory& history, TxnVerdict& verdict) {
                 Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
                          "each other's writes: those of {}.",
                          txns.size(), quote(history.value_of(version)),
-                         quote(history.key_of(version)), wrote(history), names),
+                         quote(history.key_of(version)), history.write_verb(), names),
                 values_of(history, version));
   }
 }
 
-/// Elle's `internal` does not compare a null with anything.
+/// internal-null: a read of null is followed by a read of a value. Elle's `internal` misses this.
 void find_internal_nulls(const TxnHistory& history, TxnVerdict& verdict) {
   for (const Txn& txn : history.txns) {
     if (!txn.ok()) continue;
@@ -130,26 +132,26 @@ void find_internal_nulls(const TxnHistory& history, TxnVerdict& verdict) {
 }
 
 /// Why one transaction precedes another one.
-struct Reason {
+struct StepReason {
   Json data;           ///< {"type"}, and for data dependencies "key" and "value"
   std::string before;  ///< words between the names of the two transactions
   std::string after;   ///< words after the second name
 };
 
-Reason reason_of(const TxnHistory& history, const VersionOrder& order, const Step& step) {
+StepReason reason_of(const TxnHistory& history, const VersionOrder& order, const Dependency& step) {
   if (step.type == EdgeType::process)
     return {{{"type", "process"}}, " ran before ", " in the same process"};
   if (step.type == EdgeType::realtime)
     return {{{"type", "realtime"}}, " had ended before ", " began"};
 
-  // The versions by which the second transaction depends on the first one.
-  const Txn& from = history.txns[at(step.from)];
-  const Txn& to = history.txns[at(step.to)];
+  // Find the versions that create the dependency.
+  const Txn& from = history.txns[step.from];
+  const Txn& to = history.txns[step.to];
   const bool is_wr = step.type == EdgeType::wr;
   const bool is_rw = step.type == EdgeType::rw;
   const auto is_reason = [&](int first, int second) {
     if (is_wr) return first == second;
-    const std::vector<int>& next = order.next[at(first)];
+    const std::vector<int>& next = order.next[first];
     return history.key_number(first) == history.key_number(second) && contains(next, second);
   };
   for (const int first : is_rw ? from.reads : from.writes) {
@@ -158,38 +160,35 @@ Reason reason_of(const TxnHistory& history, const VersionOrder& order, const Ste
       Json data = values_of(history, first);
       data["type"] = is_wr ? "wr" : is_rw ? "rw" : "ww";
       const std::string before =
-          fmt::format(" {} {} {} key {}", is_rw ? "read" : wrote(history), quote(data["value"]),
-                      is_rw ? "from" : "to", quote(data["key"]));
+          fmt::format(" {} {} {} key {}", is_rw ? "read" : history.write_verb(),
+                      quote(data["value"]), is_rw ? "from" : "to", quote(data["key"]));
       if (is_wr)
         return {data, before + ", which ", step.from == step.to ? " had read before" : " read"};
       const std::string next = quote(history.value_of(second));
-      return history.has_lists ? Reason{data, before + ", after which ", " appended " + next}
-                               : Reason{data, before + ", which ", " replaced by " + next};
+      return history.has_lists ? StepReason{data, before + ", after which ", " appended " + next}
+                               : StepReason{data, before + ", which ", " replaced by " + next};
     }
   }
   throw std::logic_error("a dependency without versions that explain it");
 }
 
-/// Names the transactions T1, T2, ..., from the first that ended, and gives each step's reason.
+/// Names the transactions T1, T2, ..., starting with the first to complete, and explains each step.
 void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle& cycle,
                TxnVerdict& verdict) {
   constexpr std::size_t max_steps_in_words = 3;
-  std::vector<Step> steps = cycle.steps;
-  std::rotate(
-      steps.begin(),
-      std::ranges::min_element(steps, [](const Step& a, const Step& b) { return a.from < b.from; }),
-      steps.end());
+  std::vector<Dependency> steps = cycle.steps;
+  std::rotate(steps.begin(), std::ranges::min_element(steps, {}, &Dependency::from), steps.end());
   const auto name = [&](std::size_t i) { return fmt::format("T{}", i % steps.size() + 1); };
   const auto full_name = [&](std::size_t i) {
-    return Sentence("{} ({})", name(i), client_of(*history.txns[at(steps[i].from)].invocation));
+    return Sentence("{} ({})", name(i), client_of(*history.txns[steps[i].from].invocation));
   };
   Json reasons = Json::array();
   Sentence sentence;
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    const Reason reason = reason_of(history, order, steps[i]);
+    const StepReason reason = reason_of(history, order, steps[i]);
     reasons.push_back(reason.data);
     if (i >= max_steps_in_words) {
-      sentence += mention(*history.txns[at(steps[i].from)].invocation, "");
+      sentence += mention(*history.txns[steps[i].from].invocation, "");
       continue;
     }
     const bool is_last = i + 1 == steps.size();
@@ -204,6 +203,103 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
 
 }  // namespace
 
+const std::vector<ConsistencyModel>& consistency_models() {
+  constexpr Order data = Order::data_only;
+  constexpr Order session = Order::process;
+  constexpr Order strong = Order::realtime;
+  static const std::vector<ConsistencyModel> models = {
+      // name, forbidden cycles, forbids: internal, lost-update, causality
+      {"read-uncommitted", {Phenomenon::g0, data}, false, false},
+      {"read-committed", {Phenomenon::g1c, data}, false, false},
+      {"monotonic-atomic-view", {Phenomenon::g1c, data}, false, false},
+      {"read-atomic", {Phenomenon::g1c, data}, true, false},
+      {"causal-cerone", {Phenomenon::g1c, data}, true, false},
+      {"cursor-stability", {Phenomenon::g1c, data}, false, true},
+      {"repeatable-read", {Phenomenon::g2, data}, false, true},
+      {"snapshot-isolation", {Phenomenon::nonadjacent, data}, true, true},
+      {"serializable", {Phenomenon::g2, data}, true, true},
+      {"strong-session-read-uncommitted", {Phenomenon::g0, session}, false, false},
+      {"strong-session-read-committed", {Phenomenon::g1c, session}, false, false},
+      {"causal", {Phenomenon::g1c, session}, true, false, true},
+      {"strong-session-snapshot-isolation", {Phenomenon::nonadjacent, session}, true, true},
+      {"strong-session-serializable", {Phenomenon::g2, session}, true, true},
+      {"strong-read-uncommitted", {Phenomenon::g0, strong}, false, false},
+      {"strong-read-committed", {Phenomenon::g1c, strong}, false, false},
+      {"strong-snapshot-isolation", {Phenomenon::nonadjacent, strong}, true, true},
+      {"strict-serializable", {Phenomenon::g2, strong}, true, true},
+  };
+  return models;
+}
+
+Words consistency_model_names() {
+  Words names;
+  for (const ConsistencyModel& model : consistency_models()) names.push_back(model.name);
+  return names;
+}
+
+std::string canonical_model_name(const std::string& name) {
+  static const std::map<std::string, std::string> canonical_names = {
+      {"PL-1", "read-uncommitted"},
+      {"PL-2", "read-committed"},
+      {"PL-2.99", "repeatable-read"},
+      {"PL-3", "serializable"},
+      {"PL-CS", "cursor-stability"},
+      {"PL-SI", "snapshot-isolation"},
+      {"PL-SS", "strict-serializable"},
+      {"conflict-serializable", "serializable"},
+      {"strong-serializable", "strict-serializable"},
+      {"strong-PL-1", "strong-read-uncommitted"},
+      {"strong-PL-2", "strong-read-committed"},
+      {"strong-session-PL-1", "strong-session-read-uncommitted"},
+      {"strong-session-PL-2", "strong-session-read-committed"},
+      // Elle cannot distinguish these models from the ones they map to.
+      {"PL-2L", "read-committed"},
+      {"monotonic-view", "read-committed"},
+      {"PL-MSR", "read-committed"},
+      {"monotonic-snapshot-read", "read-committed"},
+      {"prefix", "causal-cerone"},
+  };
+  const auto canonical = canonical_names.find(name);
+  return canonical == canonical_names.end() ? name : canonical->second;
+}
+
+TxnVerdict::TxnVerdict(const CheckOptions& options) {
+  for (const std::string& name : options.consistency_models) {
+    const auto model = std::ranges::find(consistency_models(), name, &ConsistencyModel::name);
+    if (model == consistency_models().end())
+      throw std::invalid_argument(fmt::format("unknown consistency model '{}'; known: {}", name,
+                                              joined(consistency_model_names(), ", ")));
+    models_.push_back(*model);
+  }
+}
+
+bool TxnVerdict::forbids(const std::string& anomaly) const {
+  return std::ranges::any_of(models_, [&](const ConsistencyModel& model) {
+    if (anomaly == "internal") return model.forbids_internal;
+    if (anomaly == "lost-update") return model.forbids_lost_update;
+    if (anomaly == "causality") return model.forbids_causality;
+    if (anomaly == "cyclic-versions" || anomaly == "duplicate-elements") return true;
+    return model.forbidden_cycles.phenomenon >= Phenomenon::g1c;  // the others are dirty reads
+  });
+}
+
+std::vector<CycleClass> TxnVerdict::cycle_classes() const {
+  std::vector<CycleClass> classes;
+  for (const Order order : {Order::data_only, Order::process, Order::realtime})
+    for (const Phenomenon phenomenon :
+         {Phenomenon::g0, Phenomenon::g1c, Phenomenon::nonadjacent, Phenomenon::g2})
+      if (std::ranges::any_of(models_, [&](const auto& model) {
+            return phenomenon <= model.forbidden_cycles.phenomenon &&
+                   (order == Order::data_only || order == model.forbidden_cycles.order);
+          }))
+        classes.push_back({phenomenon, order});
+  return classes;
+}
+
+void TxnVerdict::add(const std::string& anomaly, const Sentence& sentence, Json values) {
+  if (forbids(anomaly)) result.add(anomaly, sentence, std::move(values));
+}
+
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order, TxnVerdict& verdict) {
   find_reads_of_failed_writes(history, verdict);
   find_intermediate_reads(history, verdict);
@@ -212,11 +308,11 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order, Txn
   if (verdict.forbids("causality")) find_causality_violations(history, verdict);
 
   const TxnGraph graph = build_txn_graph(history, order);
-  const std::vector<Level> levels = verdict.cycle_levels();
-  for (const Cycle& cycle : find_cycles(graph, levels)) add_cycle(history, order, cycle, verdict);
-  const bool has_edges = graph.has_data_edges || std::ranges::any_of(levels, [&](Level level) {
-                           return (level.order == Order::process && graph.has_process_edges) ||
-                                  (level.order == Order::realtime && graph.has_realtime_edges);
+  const std::vector<CycleClass> classes = verdict.cycle_classes();
+  for (const Cycle& cycle : find_cycles(graph, classes)) add_cycle(history, order, cycle, verdict);
+  const bool has_edges = graph.has_data_edges || std::ranges::any_of(classes, [&](CycleClass kind) {
+                           return (kind.order == Order::process && graph.has_process_edges) ||
+                                  (kind.order == Order::realtime && graph.has_realtime_edges);
                          });
   CheckResult& result = verdict.result;
   if (!has_edges) {
@@ -224,16 +320,12 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order, Txn
     // anomaly.
     const bool is_unknown = history.has_lists && result.verdict == Verdict::valid;
     result.add("empty-transaction-graph",
-               std::string("no transaction depends on another one, so there is nothing to judge.") +
+               std::string("no transaction depends on another one, so there is nothing to check.") +
                    (history.has_lists ? "" : " Maelstrom calls such a history invalid."));
     if (is_unknown) result.verdict = Verdict::unknown;
   }
   if (result.verdict != Verdict::valid) result.figures["anomaly-types"] = result.kinds();
   return result;
-}
-
-std::string wrote(const TxnHistory& history) {
-  return history.has_lists ? "appended" : "wrote";
 }
 
 Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version) {

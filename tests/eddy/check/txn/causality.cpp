@@ -1,26 +1,35 @@
+// The consistency model "causal". A transaction causally precedes the later transactions of its
+// process, those that read its writes, and everything that these precede.
+//
+// A list must contain every element whose append causally precedes the read. Registers follow the
+// axiom of Biswas and Enea ("On the complexity of checking transactional consistency", OOPSLA
+// 2019): all writes have one order that extends the causal order, and if t reads a key from t1,
+// every other writer of the key that causally precedes t comes before t1 in it. Null precedes all
+// writes.
+
 #include <algorithm>
 #include <map>
 #include <queue>
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/txn/txn_anomalies.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {
 
 constexpr int no_txn = -1;
 
-/// `reader` read `version`, and before it, in causal order, `earlier` was written to the key. So
-/// `earlier` must also have been written before `version`.
+/// `reader` read `version`, and the write of `earlier` causally precedes it. So `earlier` must have
+/// been written before `version`.
 struct Constraint {
   int reader;
   int version;
   int earlier;
 };
 
-/// Follows the causal order with a vector clock for each transaction: how many transactions of each
-/// process come before it.
+/// Tracks the causal order with a vector clock per transaction, which counts the transactions of
+/// each process that precede it.
 class CausalityChecker {
  public:
   CausalityChecker(const TxnHistory& history, TxnVerdict& verdict)
@@ -44,7 +53,7 @@ class CausalityChecker {
  private:
   using Clock = std::vector<std::uint32_t>;  ///< by process
 
-  const Txn& txn_of(int txn) const { return history_.txns[at(txn)]; }
+  const Txn& txn_of(int txn) const { return history_.txns[txn]; }
 
   void number_processes() {
     std::map<std::int64_t, std::size_t> numbers;
@@ -53,23 +62,23 @@ class CausalityChecker {
       if (txn_of(txn).failed()) continue;
       const auto [number, is_first] =
           numbers.try_emplace(txn_of(txn).invocation->process, numbers.size());
-      const std::size_t process = process_[at(txn)] = number->second;
+      const std::size_t process = process_[txn] = number->second;
       if (is_first) {
         last.push_back(txn);
       } else {
         const int previous = std::exchange(last[process], txn);
-        causes_[at(txn)].insert(previous);
-        position_[at(txn)] = position_[at(previous)] + 1;
+        causes_[txn].insert(previous);
+        position_[txn] = position_[previous] + 1;
       }
       for (const int version : txn_of(txn).writes) {
-        writer_[at(version)] = txn;
-        writes_[at(history_.key_number(version))][process].push_back(version);
+        writer_[version] = txn;
+        writes_[history_.key_number(version)][process].push_back(version);
       }
     }
     process_count_ = numbers.size();
   }
 
-  /// All versions that an ok transaction read, also those before the last element of a list.
+  /// Returns all versions that an ok transaction read, including every element of a list.
   std::vector<int> versions_read(int txn) const {
     if (!txn_of(txn).ok()) return {};
     std::vector<int> versions = txn_of(txn).reads;
@@ -78,25 +87,24 @@ class CausalityChecker {
     return versions;
   }
 
-  /// Adds the writers of what the transaction read to the one before it in its process.
+  /// Adds the writers of the versions that the transaction read to its causes.
   void find_causes(int txn) {
-    std::set<int>& causes = causes_[at(txn)];
-    for (const int version : versions_read(txn)) causes.insert(writer_[at(version)]);
+    std::set<int>& causes = causes_[txn];
+    for (const int version : versions_read(txn)) causes.insert(writer_[version]);
     causes.erase(txn);
     causes.erase(no_txn);
     for (const int cause : causes) order_.add_edge(cause, txn, EdgeType::ww);
   }
 
-  /// Visits the transactions, causes first. Those that come before themselves are left out, with
-  /// all that follows from them.
+  /// Visits the transactions, causes first. Skips those that lie on a cycle or depend on one.
   void visit_all() {
     std::vector<std::size_t> causes_left;
     std::vector<std::size_t> effects_left;
     std::priority_queue<int, std::vector<int>, std::greater<>> ready;  // the first to end on top
     for (int txn = 0; txn < order_.node_count(); ++txn) {
-      causes_left.push_back(causes_[at(txn)].size());
+      causes_left.push_back(causes_[txn].size());
       effects_left.push_back(order_.edges(txn).size());
-      if (causes_[at(txn)].empty()) ready.push(txn);
+      if (causes_[txn].empty()) ready.push(txn);
     }
     while (!ready.empty()) {
       const int txn = ready.top();
@@ -104,29 +112,29 @@ class CausalityChecker {
       set_clock(txn);
       if (txn_of(txn).ok()) visit(txn);
       for (const Digraph::Edge& effect : order_.edges(txn))
-        if (--causes_left[at(effect.to)] == 0) ready.push(effect.to);
-      // Drops clocks that no effect needs any more, as all of them could fill the memory.
-      for (const int cause : causes_[at(txn)])
-        if (--effects_left[at(cause)] == 0) clocks_[at(cause)] = Clock();
-      if (effects_left[at(txn)] == 0) clocks_[at(txn)] = Clock();
+        if (--causes_left[effect.to] == 0) ready.push(effect.to);
+      // Frees clocks that are no longer needed. Keeping all of them could exhaust memory.
+      for (const int cause : causes_[txn])
+        if (--effects_left[cause] == 0) clocks_[cause] = Clock();
+      if (effects_left[txn] == 0) clocks_[txn] = Clock();
     }
   }
 
   void set_clock(int txn) {
     Clock clock(process_count_);
-    for (const int cause : causes_[at(txn)]) {
-      const Clock& before = clocks_[at(cause)];
+    for (const int cause : causes_[txn]) {
+      const Clock& before = clocks_[cause];
       for (std::size_t i = 0; i < clock.size(); ++i) clock[i] = std::max(clock[i], before[i]);
-      std::uint32_t& own = clock[process_[at(cause)]];
-      own = std::max(own, position_[at(cause)] + 1);
+      std::uint32_t& own = clock[process_[cause]];
+      own = std::max(own, position_[cause] + 1);
     }
-    clocks_[at(txn)] = std::move(clock);
+    clocks_[txn] = std::move(clock);
   }
 
   /// Whether the version was written before the transaction in causal order.
   bool was_before(int version, int txn) const {
-    const int writer = writer_[at(version)];
-    return position_[at(writer)] < clocks_[at(txn)][process_[at(writer)]];
+    const int writer = writer_[version];
+    return position_[writer] < clocks_[txn][process_[writer]];
   }
 
   void visit(int reader) {
@@ -139,19 +147,19 @@ class CausalityChecker {
 
   void find_missing_element(int reader, const MicroOp& read) {
     const std::set<int> seen(read.elements.begin(), read.elements.end());
-    for (const auto& [process, elements] : writes_[at(history_.key_number(read.version))]) {
+    for (const auto& [process, elements] : writes_[history_.key_number(read.version)]) {
       for (const int element : elements) {
         if (!was_before(element, reader)) break;
-        if (seen.count(element) == 0) return report({reader, read.version, element});
+        if (!seen.contains(element)) return report({reader, read.version, element});
       }
     }
   }
 
   void find_constraints(int reader, int version) {
-    const int writer = writer_[at(version)];
+    const int writer = writer_[version];
     // Otherwise it is a dirty read or a garbage read.
     if (writer == no_txn && !history_.is_initial(version)) return;
-    for (const auto& [process, versions] : writes_[at(history_.key_number(version))]) {
+    for (const auto& [process, versions] : writes_[history_.key_number(version)]) {
       const auto end = std::partition_point(versions.begin(), versions.end(),
                                             [&](int each) { return was_before(each, reader); });
       if (end == versions.begin()) continue;
@@ -168,22 +176,24 @@ class CausalityChecker {
   /// latter is found as a cycle.
   void report_contradictions() {
     for (const Constraint& constraint : constraints_)
-      order_.add_edge(writer_[at(constraint.earlier)], writer_[at(constraint.version)],
-                      EdgeType::ww);
+      order_.add_edge(writer_[constraint.earlier], writer_[constraint.version], EdgeType::ww);
     const std::vector<int> component = strong_components(order_, {});
     std::set<int> reported;
     for (const Constraint& constraint : constraints_) {
-      const int group = component[at(writer_[at(constraint.version)])];
-      if (component[at(writer_[at(constraint.earlier)])] == group && reported.insert(group).second)
+      const int group = component[writer_[constraint.version]];
+      if (component[writer_[constraint.earlier]] == group && reported.insert(group).second)
         report(constraint);
     }
     for (int reader = 0; reader < order_.node_count(); ++reader) {
       for (const int version : versions_read(reader)) {
-        const int writer = writer_[at(version)];
+        const int writer = writer_[version];
         if (writer == no_txn || writer == reader || txn_of(writer).ok()) continue;
-        if (component[at(writer)] == component[at(reader)] &&
-            reported.insert(component[at(reader)]).second)
-          report_read_of_effect(reader, version);
+        if (component[writer] == component[reader] && reported.insert(component[reader]).second)
+          verdict_.add("causality",
+                       Sentence("{}, although in causal order {} {} it only later.",
+                                read_sentence(history_, txn_of(reader), version),
+                                client_of(*txn_of(writer).invocation), history_.write_verb()),
+                       values_of(history_, version));
       }
     }
   }
@@ -194,17 +204,9 @@ class CausalityChecker {
     verdict_.add("causality",
                  Sentence("{}{}, although in causal order {} had already {} {} there.",
                           read_sentence(history_, txn_of(constraint.reader), constraint.version),
-                          missing, client_of(*txn_of(writer_[at(constraint.earlier)]).invocation),
+                          missing, client_of(*txn_of(writer_[constraint.earlier]).invocation),
                           history_.has_lists ? "appended" : "written", value),
                  values_of(history_, constraint.version));
-  }
-
-  void report_read_of_effect(int reader, int version) {
-    verdict_.add("causality",
-                 Sentence("{}, although in causal order {} {} it only later.",
-                          read_sentence(history_, txn_of(reader), version),
-                          client_of(*txn_of(writer_[at(version)]).invocation), wrote(history_)),
-                 values_of(history_, version));
   }
 
   const TxnHistory& history_;

@@ -1,0 +1,149 @@
+#pragma once
+
+#include <functional>
+#include <unordered_map>
+#include <vector>
+
+#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/txn/cycles.hpp"
+
+// What the checkers of registers and lists share: transactions, their dependencies, and consistency
+// models. Transactions, keys and versions are numbered from 0.
+
+namespace eddy {
+
+/// A version of a key: a register's value, or a list up to this element. Null is the initial
+/// version of every key.
+struct TxnVersion {
+  int key = 0;
+  std::size_t value = 0;
+};
+
+struct MicroOp {
+  bool is_write = false;           ///< a write to a register, or an append to a list
+  bool is_null = false;            ///< a read that returned null
+  int version = 0;                 ///< the version written or read; for a list, its last element
+  std::vector<int> elements = {};  ///< all elements of a list that was read
+};
+
+struct Txn {
+  const Op* invocation = nullptr;
+  const Op* completion = nullptr;  ///< null if there is none
+  std::vector<MicroOp> invoked;    ///< the writes of its invocation
+  std::vector<MicroOp> completed;  ///< the micro-operations of its completion
+
+  /// The distinct versions that create dependencies on other transactions.
+  std::vector<int> reads = {};
+  std::vector<int> writes = {};
+
+  bool ok() const { return completion != nullptr && completion->type == OpType::ok; }
+  bool failed() const { return completion != nullptr && completion->type == OpType::fail; }
+  const std::vector<MicroOp>& micro_ops() const {
+    return completion == nullptr ? invoked : completed;
+  }
+};
+
+/// The transactions of a history. It points into the history.
+struct TxnHistory {
+  std::vector<Txn> txns;  ///< by completion; those without one at the end
+  std::vector<TxnVersion> versions;
+  Interner keys;
+  Interner values;
+  bool has_lists = false;  ///< keys hold lists, to which transactions append
+
+  /// Returns the number of a key's version, and assigns a new number to a new version.
+  int version(const Json& key, const Json& value);
+  /// Returns the number of the key's initial version.
+  int initial(int key) const { return versions_by_key_[key].at(null_); }
+
+  int key_number(int version) const { return versions[version].key; }
+  bool is_initial(int version) const { return versions[version].value == null_; }
+  const Json& key_of(int version) const { return keys.value(key_number(version)); }
+  const Json& value_of(int version) const { return values.value(versions[version].value); }
+  const char* write_verb() const { return has_lists ? "appended" : "wrote"; }
+  Json list_of(const std::vector<int>& some) const {
+    Json list = Json::array();
+    for (const int version : some) list.push_back(value_of(version));
+    return list;
+  }
+
+  /// Whether the transaction takes part in the dependency graph. In Elle, a transaction with an
+  /// unknown outcome does so only for lists.
+  bool is_in_graph(const Txn& txn) const {
+    return txn.ok() || (has_lists && txn.completion != nullptr && !txn.failed());
+  }
+
+ private:
+  std::size_t null_ = values.number(nullptr);
+  std::vector<std::unordered_map<std::size_t, int>> versions_by_key_;  ///< by value
+};
+
+/// Reads the transactions. `read_micro_op` reads one micro-operation, an array of two or more
+/// items, and numbers its version in the TxnHistory. Throws OpError for a value that is not a list
+/// of micro-operations; null is an empty list.
+using ReadMicroOp = std::function<MicroOp(const Op& op, const Json& micro_op, TxnHistory& txns)>;
+TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& read_micro_op);
+
+/// Who accessed each version, and which versions follow it. Indexed by version.
+struct VersionOrder {
+  std::vector<std::vector<int>> readers;  ///< only transactions that are in the graph
+  std::vector<std::vector<int>> writers;  ///< only transactions that are in the graph
+  std::vector<std::vector<int>> next;     ///< the known direct successors
+  std::vector<std::vector<int>> cyclic;   ///< groups of versions whose order is contradictory
+};
+
+/// Fills in `readers` and `writers`. The workload's checker adds the rest.
+VersionOrder index_accesses(const TxnHistory& history);
+
+TxnGraph build_txn_graph(const TxnHistory& history, const VersionOrder& order);
+
+/// Reads transactions over registers, and infers the order of their versions. Exposed for tests.
+TxnHistory read_register_txns(const History& history);
+VersionOrder order_register_versions(const TxnHistory& history);
+
+// Consistency models and anomalies. ---------------------------------------------------------------
+
+/// What a consistency model forbids, in addition to what every model forbids.
+struct ConsistencyModel {
+  std::string name;
+  CycleClass forbidden_cycles;
+  bool forbids_internal = false;
+  bool forbids_lost_update = false;
+  bool forbids_causality = false;
+};
+
+const std::vector<ConsistencyModel>& consistency_models();
+
+/// Collects the anomalies that the requested models forbid.
+class TxnVerdict {
+ public:
+  /// Throws std::invalid_argument for an unknown model.
+  explicit TxnVerdict(const CheckOptions& options);
+
+  /// Whether one of the models forbids the anomaly. Does not apply to cycles.
+  bool forbids(const std::string& anomaly) const;
+  /// Returns the classes of cycles that the models forbid, sorted for find_cycles().
+  std::vector<CycleClass> cycle_classes() const;
+
+  /// Adds an anomaly if one of the models forbids it.
+  void add(const std::string& anomaly, const Sentence& sentence, Json values);
+
+  CheckResult result;
+
+ private:
+  std::vector<ConsistencyModel> models_;
+};
+
+/// Finds G1a, G1b, lost updates, causality violations and cycles, and adds them to what the
+/// workload's checker has found. Returns the result with the figure "anomaly-types".
+CheckResult check_txns(const TxnHistory& history, const VersionOrder& order, TxnVerdict& verdict);
+
+/// Finds reads that no causally consistent store can return.
+void find_causality_violations(const TxnHistory& history, TxnVerdict& verdict);
+
+/// Returns "c4 of n0 read 5 from key 9", or "c4 of n0 read key 9 up to 5" for lists.
+Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version);
+/// Returns {"key", "value"}, for Finding::values.
+Json values_of(const TxnHistory& history, int version);
+
+}  // namespace eddy
