@@ -258,27 +258,12 @@ void Cluster::deliver_waiting(Member& member) {
 
 void Cluster::fail_init(const std::string& id) {
   const Member& member = members_.at(id);
-  const std::string unfinished = member.host->unfinished_line();
-  if (!unfinished.empty())
-    fail("init-unfinished", id,
-         "did not reply to init within 10 s; it wrote a line without a newline\n"
-         "  (end each message with a newline, and flush the output)",
-         unfinished);
-  if (!member.wrong_reply.empty())
-    fail("init-unanswered", id,
-         fmt::format("did not reply to init within 10 s; what it sent to {} is no reply: "
-                     "in_reply_to must be 1",
-                     bench_client),
-         member.wrong_reply);
+  std::string hint = "does it flush its output, and end each message with a newline?";
   if (!member.host->has_read_all())
-    fail("init-unread", id,
-         "did not reply to init within 10 s; it has not even read it from its standard input\n"
-         "  (is it still starting? if the machine is busy, try again, or fewer nodes)",
-         "");
-  fail("init-unanswered", id,
-       "did not reply to init within 10 s; it has read it, but printed no reply\n"
-       "  (does it flush its output after each line?)",
-       "");
+    hint = "it has not read its standard input; the machine may be busy";
+  if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1";
+  fail("init-unanswered", id, fmt::format("did not reply to init within 10 s\n  ({})", hint),
+       member.wrong_reply);
 }
 
 void Cluster::fail(const char* kind, const std::string& id, const std::string& cause,

@@ -34,10 +34,8 @@ inline constexpr const char* maelstrom_goes_on =
 class NodeLog {
  public:
   struct Options {
-    /// The log is written to <node>.log there, and the node's files are left in <node>/. Empty: no
-    /// files.
-    std::string directory;
-    bool show = false;  ///< also print it on eddy's own standard error
+    std::string directory;  ///< where <node>.log is written; empty for no file
+    bool show = false;      ///< also print it on eddy's own standard error
     /// Called for each line that last_lines() may have; may be null.
     std::function<void(const std::string& node, const std::string& line)> on_line = nullptr;
   };
@@ -47,12 +45,12 @@ class NodeLog {
   /// Adds text, which need not be whole lines.
   void write(std::string_view text);
 
-  /// Says that the node is about to get a message.
-  void on_message();
+  /// Call before the node receives a message.
+  void on_message() { lines_since_message_ = 0; }
 
-  /// The last 20 lines, each cut off after 64 KiB. If the node has written more since its last
-  /// message, then the first and the last ones: some languages print an error before its trace,
-  /// others after it. Lines of Maelstrom's Go library that only repeat a message are left out.
+  /// Returns the last 20 lines, each truncated to 64 KiB. If the node has written more than that
+  /// since its last message, drops lines from the middle: some languages print the error before the
+  /// stack trace, others after it. Omits the lines in which Maelstrom's Go library logs a message.
   std::deque<std::string> last_lines() const;
 
  private:
@@ -60,9 +58,8 @@ class NodeLog {
   Options options_;
   std::ofstream file_;
   std::string unfinished_;
-  std::deque<std::string> lines_;   ///< the last ones
-  std::vector<std::string> first_;  ///< the first ones since the last message
-  std::size_t since_message_ = 0;   ///< how many have come since then
+  std::deque<std::string> last_lines_;
+  std::size_t lines_since_message_ = 0;
 };
 
 /// Runs a node, either in a process of its own or in eddy's.
@@ -96,8 +93,6 @@ class NodeHost {
   virtual std::size_t unread_messages() const { return 0; }
   /// What the user should know about the node's output, to be printed after its name; or empty.
   virtual std::string note() const { return ""; }
-  /// Output of the node that does not yet end with a newline.
-  virtual std::string unfinished_line() const { return ""; }
 };
 
 /// Creates the host of the node with this id.

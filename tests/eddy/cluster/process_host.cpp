@@ -1,19 +1,12 @@
 #include "tests/eddy/cluster/process_host.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <sstream>
-#include <system_error>
 
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/os.hpp"
@@ -25,8 +18,6 @@ namespace {
 constexpr std::size_t max_line_bytes = 1 << 25;
 constexpr std::size_t max_unread_input_bytes = 1 << 28;
 
-constexpr std::size_t max_archived_bytes = 1 << 24;
-
 /// As under Maelstrom, the shell runs scripts that have no first line "#!...".
 std::vector<std::string> with_shell_if_needed(std::vector<std::string> command) {
   std::string line;
@@ -37,20 +28,6 @@ std::vector<std::string> with_shell_if_needed(std::vector<std::string> command) 
   return command;
 }
 
-/// Copies all files but the largest.
-void copy_files(const std::filesystem::path& from, const std::filesystem::path& to) {
-  namespace fs = std::filesystem;
-  std::error_code ignored;  // files may change meanwhile, or belong to someone else
-  const auto options = fs::directory_options::skip_permission_denied;
-  for (auto it = fs::recursive_directory_iterator(from, options, ignored);
-       it != fs::recursive_directory_iterator(); it.increment(ignored)) {
-    if (!it->is_regular_file(ignored) || it->file_size(ignored) > max_archived_bytes) continue;
-    const fs::path copy = to / it->path().lexically_relative(from);
-    fs::create_directories(copy.parent_path(), ignored);
-    fs::copy_file(*it, copy, ignored);
-  }
-}
-
 }  // namespace
 
 ProcessHost::ProcessHost(PollLoop& loop, std::vector<std::string> command, const std::string& id,
@@ -59,14 +36,8 @@ ProcessHost::ProcessHost(PollLoop& loop, std::vector<std::string> command, const
       command_(with_shell_if_needed(std::move(command))),
       id_(id),
       log_(id, log),
-      archive_directory_(log.directory.empty() ? "" : log.directory + '/' + id),
       on_message_(std::move(on_message)) {
   signal(SIGPIPE, SIG_IGN);  // write() reports EPIPE instead
-}
-
-ProcessHost::~ProcessHost() {
-  kill();
-  if (!archive_directory_.empty()) copy_files(directory(), archive_directory_);
 }
 
 void ProcessHost::start() {
@@ -153,15 +124,12 @@ bool ProcessHost::has_read_all() const {
 void ProcessHost::read_output() {
   const std::size_t searched = unread_.size();
   const bool has_ended = !read_available(output_fd_, unread_);
-  if (unread_.find('\n', searched) != std::string::npos) handle_lines();
+  if (unread_.find('\n', searched) != std::string::npos)
+    for (const std::string& line : take_lines(unread_)) handle_line(line);
   if (unread_.size() > max_line_bytes)
     fail("no-newline", fmt::format("printed more than {} bytes without a newline", max_line_bytes),
          unread_);
   if (has_ended && is_running_) handle_exit();
-}
-
-void ProcessHost::handle_lines() {
-  for (const std::string& line : take_lines(unread_)) handle_line(line);
 }
 
 void ProcessHost::handle_line(const std::string& line) {
@@ -195,7 +163,7 @@ void ProcessHost::read_log() {
 /// Reads what the process printed before it exited, and then handles that.
 void ProcessHost::read_rest() {
   read_pending(output_fd_, unread_);
-  handle_lines();
+  for (const std::string& line : take_lines(unread_)) handle_line(line);
   if (is_running_) handle_exit();
 }
 
@@ -267,21 +235,9 @@ std::string shebang_error(const std::string& bin) {
   if (line.ends_with('\r') && line.find(" -S") == std::string::npos)
     return "its first line ends with the CR of a Windows line end: sed -i 's/\\r$//' " + bin;
   std::string interpreter;
-  std::string program;  // that env(1) looks for
-  std::istringstream(line.substr(2)) >> interpreter >> program;
-  const auto missing = [](const std::string& name, const std::string& problem) {
-    return fmt::format(
-        "its first line names the interpreter {}, which {}: install it, or correct the line", name,
-        problem);
-  };
-  if (interpreter.empty()) return "";
-  if (access(interpreter.c_str(), X_OK) != 0) return missing(interpreter, "does not exist");
-  if (!interpreter.ends_with("/env") || program.find_first_of("-=/") != std::string::npos)
-    return "";
-  const char* const path = std::getenv("PATH");
-  for (const std::string& directory : split(path ? path : "/bin:/usr/bin", ':'))
-    if (access((directory + '/' + program).c_str(), X_OK) == 0) return "";
-  return missing(program, "is in no directory of PATH");
+  std::istringstream(line.substr(2)) >> interpreter;
+  if (interpreter.empty() || access(interpreter.c_str(), X_OK) == 0) return "";
+  return fmt::format("its first line names the interpreter {}, which does not exist", interpreter);
 }
 
 }  // namespace eddy

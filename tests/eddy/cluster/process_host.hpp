@@ -1,8 +1,5 @@
 #pragma once
 
-#include <sys/types.h>
-
-#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -24,7 +21,7 @@ class ProcessHost : public NodeHost {
   /// `command` is the program's absolute path and its arguments.
   ProcessHost(PollLoop& loop, std::vector<std::string> command, const std::string& id,
               const NodeLog::Options& log, OnMessage on_message);
-  ~ProcessHost() override;
+  ~ProcessHost() override { kill(); }
 
   const std::string& id() const { return id_; }
 
@@ -38,7 +35,6 @@ class ProcessHost : public NodeHost {
   bool has_read_all() const override;
   std::size_t unread_messages() const override { return unwritten_lines_; }
   std::string note() const override { return note_; }
-  std::string unfinished_line() const override { return unread_; }
 
   /// Throws NodeFailure.
   [[noreturn]] void fail(const char* kind, const std::string& cause, const std::string& line = "");
@@ -56,7 +52,6 @@ class ProcessHost : public NodeHost {
   virtual void read_log();
 
  private:
-  void handle_lines();
   void handle_line(const std::string& line);
   void read_rest();
   [[noreturn]] void handle_exit();
@@ -68,7 +63,6 @@ class ProcessHost : public NodeHost {
   std::string id_;
   NodeLog log_;
   TemporaryDirectory directory_;
-  std::filesystem::path archive_directory_;  ///< where its files are left in the end; may be empty
   OnMessage on_message_;
 
   std::optional<ChildProcess> process_;  ///< unless a subclass starts the process

@@ -25,13 +25,11 @@ class FakeHost : public NodeHost {
   }
   std::deque<std::string> last_log_lines() const override { return {"its last words"}; }
   bool has_read_all() const override { return has_read; }
-  std::string unfinished_line() const override { return unfinished; }
 
   /// Sends the message as the node.
   void send(const Message& message) { on_message_(message); }
 
   bool has_read = true;
-  std::string unfinished;
 
  private:
   std::string id_;
@@ -96,15 +94,12 @@ TEST_CASE("a node that does not reply to init within ten seconds fails, with the
   CHECK(silent.loop.now() == 10s);
   CHECK(contains(failure, "node n1 did not reply to init within 10 s"));
   CHECK(contains(failure, "does it flush"));
+  CHECK(contains(failure, "with a newline"));
   CHECK(contains(failure, "its last words"));
 
   TwoNodes slow(false);
   slow.n1->has_read = false;
-  CHECK(contains(slow.failure(), "it has not even read it from its standard input"));
-
-  TwoNodes unfinished(false);
-  unfinished.n1->unfinished = R"({"src":"n1"})";
-  CHECK(contains(unfinished.failure(), "without a newline"));
+  CHECK(contains(slow.failure(), "it has not read its standard input"));
 
   TwoNodes wrong(false);
   wrong.run_for(1s);

@@ -15,8 +15,8 @@ namespace {
 
 /// A node that is a shell command.
 struct Shell {
-  explicit Shell(const std::string& command, const NodeLog::Options& log = {})
-      : host(loop, {"/bin/sh", "-c", command}, "n0", log, [this](const Message&) { ++received; }) {
+  explicit Shell(const std::string& command)
+      : host(loop, {"/bin/sh", "-c", command}, "n0", {}, [this](const Message&) { ++received; }) {
     host.start();
   }
 
@@ -132,23 +132,16 @@ TEST_CASE("whatever a process starts is paused and killed with it") {
   node.run_until([&] { return !lives(helper); });
 }
 
-TEST_CASE("a node finds its files again after a kill, and leaves them beside its log") {
-  const std::filesystem::path logs =
-      std::filesystem::temp_directory_path() / ("eddy-logs-" + std::to_string(getpid()));
-  std::filesystem::create_directories(logs);
-  {
-    Shell node("echo $(ls) >&2; touch file; echo ready >&2; exec sleep 1000", {logs});
-    const auto run_until_ready = [&](std::size_t lines) {
-      node.run_until([&] { return node.host.last_log_lines().size() == lines; });
-    };
-    run_until_ready(2);
-    node.host.kill();
-    node.host.start();
-    run_until_ready(4);
-    CHECK(node.host.last_log_lines() == std::deque<std::string>{"", "ready", "file", "ready"});
-  }
-  CHECK(std::filesystem::exists(logs / "n0" / "file"));
-  std::filesystem::remove_all(logs);
+TEST_CASE("a node finds its files again after a kill") {
+  Shell node("echo $(ls) >&2; touch file; echo ready >&2; exec sleep 1000");
+  const auto run_until_ready = [&](std::size_t lines) {
+    node.run_until([&] { return node.host.last_log_lines().size() == lines; });
+  };
+  run_until_ready(2);
+  node.host.kill();
+  node.host.start();
+  run_until_ready(4);
+  CHECK(node.host.last_log_lines() == std::deque<std::string>{"", "ready", "file", "ready"});
 }
 
 TEST_CASE("a line of output is a JSON object with src, dest, any body and perhaps an id") {
