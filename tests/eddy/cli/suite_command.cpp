@@ -14,7 +14,6 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cli/suite_programs.hpp"
-#include "tests/eddy/cluster/child_process.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/simulated_host.hpp"
 #include "tests/eddy/report/progress_line.hpp"

@@ -12,6 +12,8 @@
 #include <cerrno>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -22,11 +24,11 @@
 #include <sys/event.h>
 #include <sys/syslimits.h>
 #else
-#include <sys/prctl.h>
 #include <sys/syscall.h>
 #endif
 
 #include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
 
 namespace eddy {
 
@@ -63,6 +65,13 @@ inline bool read_available(int fd, std::string& text) {
   return count > 0 || (count < 0 && (errno == EINTR || errno == EAGAIN));
 }
 
+/// The number of unread bytes in a pipe; 0 if `fd` is negative.
+int bytes_in(int fd);
+
+/// Appends the bytes that are in the pipe now. Returns even if another process keeps the pipe open
+/// or keeps writing to it.
+void read_pending(int fd, std::string& text);
+
 /// Removes the complete lines from the text, and returns them.
 inline std::vector<std::string> take_lines(std::string& text) {
   const std::size_t end = text.rfind('\n') + 1;  // 0 if there is none
@@ -70,6 +79,64 @@ inline std::vector<std::string> take_lines(std::string& text) {
   text.erase(0, end);
   return lines;
 }
+
+/// The descriptors that become a program's standard input, output and error.
+struct Streams {
+  int input;
+  int output;
+  int errors;
+};
+
+/// Replaces a newly forked process with a program, which leads its own process group. The first
+/// word of `command` is the program's path. If it cannot run, writes the reason to `streams.errors`
+/// and exits with status 127.
+[[noreturn]] void execute(std::vector<std::string> command, Streams streams);
+
+/// A child process. It outlives neither this object nor eddy.
+class ChildProcess {
+ public:
+  /// Calls `main` in a copy of this process, which exits with the result and runs no destructors.
+  /// The copy stays in eddy's process group, so Ctrl-C and Ctrl-Z reach it.
+  explicit ChildProcess(const std::function<int()>& main);
+  /// Runs a program in `directory`; see execute().
+  ChildProcess(const std::vector<std::string>& command, Streams streams,
+               const std::filesystem::path& directory = ".");
+  ~ChildProcess() { end(); }
+  ChildProcess(const ChildProcess&) = delete;
+  ChildProcess& operator=(const ChildProcess&) = delete;
+
+  pid_t pid() const { return pid_; }
+  bool has_exited() const;
+  /// Sends a signal to the process and to the group that it started, even if it has left the group.
+  void send_signal(int signal_number) const;
+
+  /// Gives the process up to `grace_period` to exit, then kills it and its group. Returns its
+  /// status, as waitpid() does. Later calls return the same.
+  int end(Time grace_period = Time(0));
+
+ private:
+  pid_t pid_;
+  std::optional<int> status_;
+};
+
+/// How long a copy of eddy may take to clean up after SIGTERM.
+constexpr Time cleanup_period = 10s;
+
+/// A new, empty directory under $TMPDIR. The destructor removes it, whatever the permissions of its
+/// subdirectories are.
+class TemporaryDirectory {
+ public:
+  TemporaryDirectory();
+  ~TemporaryDirectory();
+  TemporaryDirectory(const TemporaryDirectory&) = delete;
+  TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
+
+  /// Absolute, and without symbolic links.
+  const std::filesystem::path& path() const { return path_; }
+
+ private:
+  std::filesystem::path path_;
+};
 
 /// The name by which this program was called.
 inline const char* invocation_name() {
@@ -92,14 +159,6 @@ inline std::filesystem::path executable_path() {
   std::error_code error;
   const std::filesystem::path path = std::filesystem::read_symlink("/proc/self/exe", error);
   return error ? invocation_name() : path;  // a chroot may have no /proc
-#endif
-}
-
-/// From now on this process is killed when its parent ends. macOS has no such feature; there, a
-/// process ends when its pipes close.
-inline void end_with_parent() {
-#ifndef __APPLE__
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
 #endif
 }
 

@@ -9,7 +9,6 @@
 #include <sstream>
 
 #include "tests/eddy/check/json.hpp"
-#include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
 namespace {

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "tests/eddy/cluster/child_process.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
+#include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
 

@@ -1,41 +1,16 @@
 #pragma once
 
-#include <filesystem>
-#include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "glomers/node.hpp"
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/choices.hpp"
-#include "tests/eddy/cluster/event_loop.hpp"
-#include "tests/eddy/cluster/module_state.hpp"
+#include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
 
 namespace eddy {
-
-/// Whether there is a module beside the program.
-bool has_module(const std::string& bin);
-
-/// What the nodes of that module would share. The result is cached.
-const ModuleState& state_of_module(const std::string& bin);
-
-/// Loads the program of a node from the module `bin`.so beside its executable. Throws
-/// std::invalid_argument if there is none, or if it was built with another version of the library.
-const glomers::Program& load_program(const std::string& bin);
-
-/// Returns the function that installs the program's application, with these arguments, on a node.
-/// Throws std::invalid_argument, also for arguments that the program does not accept.
-///
-/// Each node needs its own copy of the function, which must outlive it: if the module has static
-/// variables, every call loads it afresh, and unloads what the previous call had loaded.
-const glomers::Install& load_application(const std::string& bin,
-                                         const std::vector<std::string>& arguments);
-
-/// The directory beside this eddy with the project's nodes, each under the name of its workload.
-std::filesystem::path solutions_directory();
 
 /// A node as an object in this process. Its work takes no time. A broken invariant in it is thrown
 /// as NodeFailure.

@@ -15,7 +15,6 @@
 #include <utility>
 #include <vector>
 
-#include "tests/eddy/cluster/child_process.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/os.hpp"
 

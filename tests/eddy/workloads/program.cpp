@@ -16,7 +16,6 @@
 #include <memory>
 #include <stdexcept>
 
-#include "tests/eddy/cluster/child_process.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/workloads/workload.hpp"

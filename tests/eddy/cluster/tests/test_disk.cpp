@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "tests/catch.hpp"
-#include "tests/eddy/cluster/child_process.hpp"
+#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/traced/disk.hpp"
 
 using namespace eddy;

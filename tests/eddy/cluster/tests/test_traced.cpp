@@ -8,7 +8,6 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/cluster/child_process.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"

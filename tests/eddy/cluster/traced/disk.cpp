@@ -8,7 +8,7 @@
 #include <fstream>
 #include <set>
 
-#include "tests/eddy/cluster/child_process.hpp"
+#include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
 namespace {

@@ -1,24 +1,27 @@
-#include "tests/eddy/cluster/child_process.hpp"
+#include "tests/eddy/cluster/os.hpp"
 
-#include <signal.h>
 #include <sys/ioctl.h>
-#include <sys/wait.h>
+#ifndef __APPLE__
+#include <sys/prctl.h>
+#endif
 
-#include <algorithm>
-#include <cerrno>
-#include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
 #include <thread>
 
-#include "tests/eddy/cluster/os.hpp"
-
 namespace eddy {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// Kills this process when its parent exits. On macOS a process exits when its pipes close instead.
+void end_with_parent() {
+#ifndef __APPLE__
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+#endif
+}
 
 /// An exception must not unwind the stack that the child has copied from its parent.
 [[noreturn]] void run_as_child(const std::function<int()>& main) noexcept {
@@ -48,10 +51,7 @@ void execute(std::vector<std::string> command, Streams streams) {
   for (std::string& word : command) words.push_back(word.data());
   words.push_back(nullptr);
   execv(words[0], words.data());
-  const char* const hint = errno == ENOEXEC ? " (it was built for another machine, or is a script "
-                                              "without a first line such as #!/usr/bin/env python3)"
-                                            : "";
-  dprintf(STDERR_FILENO, "cannot run %s: %s%s\n", words[0], std::strerror(errno), hint);
+  dprintf(STDERR_FILENO, "cannot run %s: %s\n", words[0], std::strerror(errno));
   _exit(127);
 }
 

@@ -1,20 +1,25 @@
-#include "tests/eddy/cluster/module_state.hpp"
+#include "tests/eddy/cluster/module.hpp"
 
 #include <cxxabi.h>
+#include <dlfcn.h>
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cstdint>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
+#include <map>
 #include <memory>
+#include <set>
+#include <sstream>
 #include <stdexcept>
-#include <vector>
 
-#include "tests/eddy/check/text.hpp"
+#include "glomers/version.hpp"
+#include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
 namespace {
+
+namespace fs = std::filesystem;
 
 struct ModuleSymbol {
   enum class Kind { other, imported, library, variable, exported_variable, thread_local_variable };
@@ -180,6 +185,84 @@ std::string demangled(const std::string& name) {
   return text ? text.get() : name;
 }
 
+std::string module_of(const std::string& bin) {
+  std::error_code error;
+  const fs::path real = fs::weakly_canonical(bin, error);  // `bin` may be a link
+  return (error ? fs::absolute(bin) : real).string() + ".so";
+}
+
+#ifdef EDDY_STATIC
+constexpr bool loads_modules = false;
+#else
+constexpr bool loads_modules = true;
+#endif
+
+/// The module is never unloaded.
+const glomers::ProgramModule& load(const std::string& bin) {
+  const std::string file = module_of(bin);
+  const auto error = [&](const std::string& why) {
+    return std::invalid_argument(fmt::format("cannot simulate {}: {}", file, why));
+  };
+  if (!fs::exists(file))
+    throw std::invalid_argument(fmt::format(
+        "{} was not built with glomers_node() (CMake): there is no {} beside it", bin, file));
+  if (!loads_modules)
+    throw error("this eddy is a single file that cannot load modules. Build eddy from source");
+  void* const library = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
+  if (!library) throw error(dlerror());
+  const auto* module = static_cast<const glomers::ProgramModule*>(dlsym(library, "glomers_module"));
+  if (!module) throw error("it is not a node's module, as glomers_node() (CMake) builds them");
+  if (std::strcmp(module->build_id, GLOMERS_BUILD_ID) != 0)
+    throw error(fmt::format(
+        "it was built against another version of the library. Rebuild both with the same one.\n"
+        "  module: {}\n  eddy:   {}",
+        module->build_id, GLOMERS_BUILD_ID));
+  return *module;
+}
+
+/// A module that is loaded once more, with static variables of its own.
+class ModuleCopy {
+ public:
+  /// load() must have accepted the module.
+  ModuleCopy(const std::string& module, const std::vector<std::string>& arguments)
+      : library_(open_copy(module), dlclose) {
+    const auto* const exported =
+        static_cast<const glomers::ProgramModule*>(dlsym(library_.get(), "glomers_module"));
+    install_ = glomers::parse_arguments(exported->program(), arguments);
+  }
+
+  void install(glomers::Node& node) const { install_(node); }
+
+ private:
+  /// The dynamic linker loads a file, and a name, only once.
+  static void* open_copy(const std::string& module) {
+    static std::uint64_t copies = 0;
+    std::string file = fs::temp_directory_path() / fmt::format("eddy-module-{}-XXXXXX", ++copies);
+    const int fd = mkstemp(file.data());
+    const bool is_written =
+        fd >= 0 && write(fd, module.data(), module.size()) == std::ssize(module);
+    void* const library = is_written ? dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL) : nullptr;
+    if (fd >= 0) {
+      unlink(file.c_str());
+      close(fd);
+    }
+    if (library) return library;
+    throw std::runtime_error(
+        fmt::format("its module has static variables, so each node needs a copy of it, but {} "
+                    "cannot be {}. Set TMPDIR to another directory",
+                    file, is_written ? std::string("loaded: ") + dlerror() : "written"));
+  }
+
+  std::unique_ptr<void, int (*)(void*)> library_;
+  glomers::Install install_;  ///< its code is in the library, so it is destroyed first
+};
+
+std::string module_contents(const std::string& bin) {
+  std::ostringstream contents;
+  contents << std::ifstream(module_of(bin), std::ios::binary).rdbuf();
+  return contents.str();
+}
+
 }  // namespace
 
 ModuleState module_state(std::string_view file) {
@@ -202,6 +285,55 @@ ModuleState module_state(std::string_view file) {
     state = {Needs::own_copy, fmt::format("has the static variable `{}`", demangled(name))};
   }
   return has_local_symbols ? state : ModuleState{Needs::own_copy, "has no symbol table"};
+}
+
+// These results are cached, because every seed of a sweep requests them.
+
+bool has_module(const std::string& bin) {
+  static std::set<std::string> found;
+  if (loads_modules && !found.contains(bin) && fs::exists(module_of(bin))) found.insert(bin);
+  return found.contains(bin);
+}
+
+const ModuleState& state_of_module(const std::string& bin) {
+  static std::map<std::string, ModuleState> states;
+  const auto known = states.find(bin);
+  return known != states.end() ? known->second : states[bin] = module_state(module_contents(bin));
+}
+
+const glomers::Program& load_program(const std::string& bin) {
+  static std::map<std::string, glomers::Program> loaded;
+  const auto known = loaded.find(bin);
+  return known != loaded.end() ? known->second
+                               : loaded.emplace(bin, load(bin).program()).first->second;
+}
+
+const glomers::Install& load_application(const std::string& bin,
+                                         const std::vector<std::string>& arguments) {
+  static std::map<std::pair<std::string, std::vector<std::string>>, glomers::Install> loaded;
+  const auto key = std::pair(bin, arguments);
+  if (const auto known = loaded.find(key); known != loaded.end()) return known->second;
+
+  const glomers::Install install = glomers::parse_arguments(load(bin).program(), arguments);
+  glomers::Node scratch({});
+  install(scratch);  // throws if the program rejects the arguments
+  if (state_of_module(bin).needs != ModuleState::Needs::nothing)
+    return loaded[key] = [module = std::make_shared<const std::string>(module_contents(bin)),
+                          arguments,
+                          copy = std::shared_ptr<ModuleCopy>()](glomers::Node& node) mutable {
+      copy = std::make_shared<ModuleCopy>(*module, arguments);
+      copy->install(node);
+    };
+  // Each node calls node_program() again, because `install` may capture state created there.
+  return loaded[key] = [program = load(bin).program, arguments,
+                        own = glomers::Install()](glomers::Node& node) mutable {
+    own = glomers::parse_arguments(program(), arguments);
+    own(node);
+  };
+}
+
+std::filesystem::path solutions_directory() {
+  return executable_path().parent_path() / "solutions";
 }
 
 }  // namespace eddy
