@@ -90,7 +90,7 @@ void TestCluster::cut(const std::string& a, const std::string& b) {
 
 void TestCluster::cut_one_way(const std::string& src, const std::string& dest) {
   for (const std::string& end : {src, dest})
-    if (!network_.knows(end)) throw std::invalid_argument("cut: there is no '" + end + "'");
+    if (!network_.has_endpoint(end)) throw std::invalid_argument("cut: there is no '" + end + "'");
   network_.faults().cut.emplace(src, dest);
 }
 

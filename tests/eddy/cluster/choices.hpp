@@ -8,11 +8,15 @@
 #include "glomers/message.hpp"
 #include "glomers/random.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
+
 namespace eddy {
+
+using glomers::Message;
+using glomers::Random;
 
 /// Exponentially distributed with mean 1. Von Neumann's method only compares numbers; the last
 /// bits of std::log() differ between platforms.
-inline double exponential(glomers::Random& random) {
+inline double exponential(Random& random) {
   for (double whole = 0;; ++whole) {
     const double first = random.uniform();
     double last = first;
@@ -24,9 +28,6 @@ inline double exponential(glomers::Random& random) {
     if (odd) return whole + first;
   }
 }
-
-using glomers::Message;
-using glomers::Random;
 
 /// A random delay: of a message on its way, or of a process that wakes up late.
 struct Latency {
@@ -43,7 +44,7 @@ struct Latency {
 Time log_uniform(Time low, Time high, Random& random);
 
 /// How long the network holds back a message.
-struct Hold {
+struct Holdback {
   Time duration{0};  ///< 0: not at all
   /// After that, the message waits until its receiver sends something to its sender, so that it
   /// arrives when a reply to that is expected.
@@ -101,7 +102,7 @@ class Choices {
   virtual Time latency(const LinkFaults& faults, const Message& message, bool between_nodes) = 0;
 
   /// Called for each copy of a message between nodes.
-  virtual Hold hold(const LinkFaults&) { return {}; }
+  virtual Holdback holdback(const LinkFaults&) { return {}; }
 
   /// How long the receiver takes to accept the message. `sleeps` if the receiver had to wait.
   virtual Time handover(const Message& message, bool sleeps) = 0;
@@ -128,7 +129,7 @@ class RandomChoices : public Choices {
   }
   bool is_duplicated(const LinkFaults& faults) override { return random_.chance(faults.duplicate); }
   Time latency(const LinkFaults& faults, const Message& message, bool between_nodes) override;
-  Hold hold(const LinkFaults& faults) override;
+  Holdback holdback(const LinkFaults& faults) override;
   Time handover(const Message&, bool sleeps) override {
     const Time needed = random_.between(Time(0), max_handover_);
     return needed + (sleeps ? lateness_.draw(random_) : Time(0));

@@ -9,19 +9,19 @@ namespace eddy {
 namespace {
 
 /// The client that sends `init`. The workload's clients are c1, c2, ...
-const std::string bench_client = "c0";
+const std::string init_client = "c0";
 
 /// Under Maelstrom, too, the client that sends `init` takes a moment to leave after the reply.
-constexpr Time init_client_leaves_after = 20ms;
+constexpr Time init_client_linger = 20ms;
 
-constexpr const char* one_init_ok =
-    "Remove the `init_ok` from your own handler of `init`, as the library sends one";
+constexpr const char* duplicate_init_ok_advice =
+    "Remove the `init_ok` from your own handler: the library already sends one";
 
 /// The maximum number of messages that may be queued for one receiver.
-constexpr std::size_t max_waiting = 250'000;
+constexpr std::size_t max_queued = 250'000;
 
 /// A much shorter queue is a flood, too, if one message makes up a large part of what joins it.
-constexpr std::size_t suspicious_waiting = 5000;
+constexpr std::size_t suspicious_queued = 5000;
 constexpr std::size_t max_repeats = 500;
 constexpr std::size_t max_flood_sample = 5000;
 
@@ -30,7 +30,7 @@ constexpr std::size_t max_flood_sample = 5000;
 Cluster::Cluster(EventLoop& loop, Network& network, std::vector<std::string> ids,
                  const MakeHost& make_host)
     : loop_(loop), network_(network), ids_(std::move(ids)) {
-  network_.add(bench_client, Network::Role::client,
+  network_.add(init_client, Network::Role::client,
                [this](const Message& reply) { handle_init_reply(reply); });
   for (const std::string& id : ids_) {
     Member& member = members_[id];
@@ -76,7 +76,7 @@ void Cluster::start_node(const std::string& id) {
   network_.set_status(id, Network::Status::up);
   set_init_timeout(id);
   network_.send(
-      {bench_client, id, {{"type", "init"}, {"msg_id", 1}, {"node_id", id}, {"node_ids", ids_}}});
+      {init_client, id, {{"type", "init"}, {"msg_id", 1}, {"node_id", id}, {"node_ids", ids_}}});
 }
 
 void Cluster::set_init_timeout(const std::string& id) {
@@ -85,19 +85,20 @@ void Cluster::set_init_timeout(const std::string& id) {
 }
 
 void Cluster::pause(const std::string& id) {
-  if (members_.at(id).state == NodeState::dead) return;
-  members_.at(id).host->pause();
+  Member& member = members_.at(id);
+  if (member.state == NodeState::dead) return;
+  member.host->pause();
   // `init` must not be lost.
-  if (members_.at(id).state != NodeState::starting)
-    network_.set_status(id, Network::Status::paused);
-  loop_.cancel(members_.at(id).init_timeout);
+  if (member.state != NodeState::starting) network_.set_status(id, Network::Status::paused);
+  loop_.cancel(member.init_timeout);
 }
 
 void Cluster::resume(const std::string& id) {
-  if (members_.at(id).state == NodeState::dead) return;
+  Member& member = members_.at(id);
+  if (member.state == NodeState::dead) return;
   network_.set_status(id, Network::Status::up);
-  members_.at(id).host->resume();
-  if (members_.at(id).awaits_init_ok()) set_init_timeout(id);
+  member.host->resume();
+  if (member.awaits_init_ok()) set_init_timeout(id);
 }
 
 std::vector<std::string> Cluster::survivors() const {
@@ -123,12 +124,12 @@ std::vector<std::string> Cluster::notes() const {
     if (member.sent_init_ok_twice)
       notes.push_back(
           fmt::format("{} replied to `init` twice. Maelstrom would soon ignore such a node. {}", id,
-                      one_init_ok));
+                      duplicate_init_ok_advice));
   return notes;
 }
 
 void Cluster::handle_input(Member& member, const Message& message) {
-  const bool is_init = message.src == bench_client;
+  const bool is_init = message.src == init_client;
   // After two quick restarts, the `init` of the process that was killed may arrive as well.
   if (is_init && member.state != NodeState::starting) return;
   if (!is_init && (member.state == NodeState::starting || member.state == NodeState::replied))
@@ -142,12 +143,12 @@ void Cluster::handle_input(Member& member, const Message& message) {
 
 void Cluster::handle_output(const std::string& id, Message message) {
   Member& member = members_.at(id);
-  if (member.silenced || silences(id, message)) return;
-  if (!member.awaits_init_ok() && message.dest == bench_client) {
+  if (member.silenced || should_ignore(id, message)) return;
+  if (!member.awaits_init_ok() && message.dest == init_client) {
     member.sent_init_ok_twice = true;
     return;
   }
-  if (message.dest == bench_client) {
+  if (message.dest == init_client) {
     const Json* const in_reply_to = find_ptr(message.body, "in_reply_to");
     if (in_reply_to && is_integer(*in_reply_to) && *in_reply_to == 1) {
       member.state = NodeState::replied;
@@ -158,10 +159,10 @@ void Cluster::handle_output(const std::string& id, Message message) {
     }
   }
   for (const std::string& name : {message.src, message.dest})
-    if (!network_.knows(name))
+    if (!network_.has_endpoint(name))
       fail("unknown-destination", id,
            fmt::format("sent a message {} nobody: there is no '{}' in the network{}",
-                       name == message.src ? "in the name of" : "to", name, maelstrom_goes_on),
+                       name == message.src ? "in the name of" : "to", name, maelstrom_continues),
            json_text(message));
   if (message.src != id) {
     SpoofedSenders& spoofed = violations_.spoofed_senders[id];
@@ -176,24 +177,23 @@ void Cluster::handle_output(const std::string& id, Message message) {
 
 void Cluster::check_for_flood(const std::string& id, const Message& message) {
   const std::string& dest = message.dest;
-  std::size_t waiting = network_.waiting_for(dest);
-  if (waiting > max_waiting)
+  std::size_t waiting = network_.queued_for(dest);
+  if (waiting > max_queued)
     fail("flood", id,
-         fmt::format(
-             "sends messages without a pause, faster than they can be delivered: {} wait for {}",
-             waiting, dest),
+         fmt::format("floods the network: {} messages are queued for {}", waiting, dest),
          json_text(message));
   if (const auto receiver = members_.find(dest); receiver != members_.end())
     waiting += receiver->second.host->unread_messages();
-  if (waiting < suspicious_waiting) return;
+  if (waiting < suspicious_queued) return;
   Json body = message.body;
   if (body.is_object()) body.erase("msg_id");
   if (++flood_sample_[dest + json_text(body)] == max_repeats)
     fail("flood", id,
-         fmt::format("floods the network: {} messages wait for {}, and it has just been sent the "
-                     "same `{}` {} times\n"
-                     "  (pass a message on only the first time, and pause before you retry)",
-                     waiting, dest, abbreviate(std::string(type_of(body))), max_repeats),
+         fmt::format(
+             "floods the network: {} messages are queued for {}, and it has just been sent the "
+             "same `{}` {} times\n"
+             "  (forward each message only once, and wait before you retry)",
+             waiting, dest, abbreviate(std::string(type_of(body))), max_repeats),
          json_text(message));
   if (++flood_sample_size_ < max_flood_sample) return;
   flood_sample_.clear();
@@ -201,24 +201,24 @@ void Cluster::check_for_flood(const std::string& id, const Message& message) {
 }
 
 /// Returns whether the node's output is ignored from now on.
-bool Cluster::silences(const std::string& id, const Message& message) {
+bool Cluster::should_ignore(const std::string& id, const Message& message) {
   Member& member = members_.at(id);
   const Time now = loop_.now();
   const auto silence = [&](const std::string& mistake, const std::string& advice) {
-    violations_.silenced.push_back(
-        {id, now,
-         fmt::format("{}, so it was ignored from then on, as in Maelstrom. {}", mistake, advice)});
+    const std::string reason = mistake + ", so it was ignored from then on, as in Maelstrom. ";
+    violations_.silenced.push_back({id, now, reason + advice});
     return member.silenced = true;
   };
   const bool is_empty_line = message.src.empty() && message.dest.empty();
   if (is_empty_line && member.awaits_init_ok())
     fail("empty-line", id,
-         "printed an empty line before it replied to `init`" + std::string(maelstrom_goes_on), "");
+         "printed an empty line before it replied to `init`" + std::string(maelstrom_continues),
+         "");
   if (is_empty_line)
     return silence("printed an empty line", "End each message with one newline, not two");
-  if (message.dest == bench_client && !member.awaits_init_ok() &&
-      now - member.initialized > init_client_leaves_after)
-    return silence("replied to `init` a second time", one_init_ok);
+  if (message.dest == init_client && !member.awaits_init_ok() &&
+      now - member.initialized > init_client_linger)
+    return silence("replied to `init` a second time", duplicate_init_ok_advice);
   for (const std::string& name : {message.src, message.dest}) {
     const auto left_at = network_.removed_at(name);
     if (!left_at) continue;

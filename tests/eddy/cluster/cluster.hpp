@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/network.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
 
@@ -94,7 +93,7 @@ class Cluster {
   void handle_output(const std::string& id, Message message);
   void check_for_flood(const std::string& id, const Message& message);
   void handle_init_reply(const Message& reply);
-  bool silences(const std::string& id, const Message& message);
+  bool should_ignore(const std::string& id, const Message& message);
   void deliver_waiting(Member& member);
   [[noreturn]] void fail_init(const std::string& id);
   [[noreturn]] void fail(const char* kind, const std::string& id, const std::string& cause,

@@ -1,10 +1,7 @@
 #include "tests/eddy/cluster/event_loop.hpp"
 
 #include <poll.h>
-#include <signal.h>
 
-#include <algorithm>
-#include <cerrno>
 #include <ctime>
 
 #include "tests/eddy/cluster/os.hpp"
@@ -61,7 +58,7 @@ void VirtualLoop::turn() {
   const Time due = next_timer();
   callbacks_at_this_time_ = due > now_ ? 0 : callbacks_at_this_time_ + 1;
   if (callbacks_at_this_time_ > max_callbacks_at_one_time)
-    throw std::logic_error("virtual time stands still: a timer without delay is set for ever");
+    throw std::logic_error("virtual time is stuck: a timer with no delay keeps being rescheduled");
   now_ = std::max(now_, due);
   timers_.pop_due(now_)();
 }

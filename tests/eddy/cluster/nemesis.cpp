@@ -1,7 +1,6 @@
 #include "tests/eddy/cluster/nemesis.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <utility>
 
@@ -17,12 +16,12 @@ Nodes shuffled(Nodes nodes, Random& random) {
   return nodes;
 }
 
-/// Cuts all links between a number of random nodes and the others.
-Cut isolate(const Nodes& nodes, std::size_t size, Random& random) {
-  const Nodes order = shuffled(nodes, random);
+/// Cuts the links, in both directions, between the first `inside` nodes and the nodes from index
+/// `first_outside` on.
+Cut cut_between(const Nodes& order, std::size_t inside, std::size_t first_outside) {
   Cut cut;
-  for (std::size_t i = 0; i < size; ++i)
-    for (std::size_t j = size; j < order.size(); ++j) {
+  for (std::size_t i = 0; i < inside; ++i)
+    for (std::size_t j = first_outside; j < order.size(); ++j) {
       cut.insert({order[i], order[j]});
       cut.insert({order[j], order[i]});
     }
@@ -42,10 +41,11 @@ Cut ring_of_majorities(const Nodes& nodes, Random& random) {
   return cut;
 }
 
-/// The victim, followed by the other nodes in random order.
-Nodes victim_first(const Nodes& nodes, const std::string& victim, Random& random) {
-  Nodes order = shuffled(nodes, random);
-  std::iter_swap(order.begin(), std::ranges::find(order, victim));
+/// Returns the nodes in random order, except that the victim, if any, comes first.
+Nodes victim_first(const FaultTarget& target, Random& random) {
+  Nodes order = shuffled(target.cluster.ids(), random);
+  if (!target.victim.empty())
+    std::iter_swap(order.begin(), std::ranges::find(order, target.victim));
   return order;
 }
 
@@ -55,13 +55,10 @@ Partition partition_around(const Nodes& order, Random& random) {
   const auto shape = count < 3 ? 0 : random.below(3);
   const std::size_t inside = shape == 1 ? count / 2 : 1;
   const std::size_t first_outside = shape == 2 ? 2 + random.below(count - 2) : inside;
-  Cut cut;
-  for (std::size_t i = 0; i < inside; ++i)
-    for (std::size_t j = first_outside; j < count; ++j) {
-      cut.insert({order[i], order[j]});
-      cut.insert({order[j], order[i]});
-    }
-  return {shape == 2 ? "bridge" : inside > 1 ? "majority" : "one", cut};
+  return {shape == 2   ? "bridge"
+          : inside > 1 ? "majority"
+                       : "one",
+          cut_between(order, inside, first_outside)};
 }
 
 /// Cuts the links from the first node, those to it, or a single one.
@@ -81,19 +78,16 @@ Partition one_way_around(const Nodes& order, Random& random) {
 /// Two faults may cut the same link; each ends only its own cuts.
 template <auto draw, auto draw_around>
 Fault cut_links(const FaultTarget& target, Random& random) {
-  const Nodes& nodes = target.cluster.ids();
   const Partition partition = target.victim.empty()
-                                  ? draw(nodes, random)
-                                  : draw_around(victim_first(nodes, target.victim, random), random);
+                                  ? draw(target.cluster.ids(), random)
+                                  : draw_around(victim_first(target, random), random);
   target.network.faults().add_cut(partition.cut);
   return {{{"shape", partition.shape}, {"cut", partition.cut}},
           [=] { target.network.faults().remove_cut(partition.cut); }};
 }
 
 Fault stall_links(const FaultTarget& target, Random& random) {
-  const Nodes& nodes = target.cluster.ids();
-  const Nodes order =
-      target.victim.empty() ? shuffled(nodes, random) : victim_first(nodes, target.victim, random);
+  const Nodes order = victim_first(target, random);
   const Partition partition =
       random.below(4) == 0 ? one_way_around(order, random) : partition_around(order, random);
   target.network.stall(partition.cut);
@@ -108,24 +102,26 @@ Fault set_until_healed(T& field, T setting, const Json& value) {
   return {value, [&field] { field = T(); }};
 }
 
+Fault set_probability(double& field, double probability) {
+  return set_until_healed(field, probability, probability);
+}
+
 Fault lose_messages(const FaultTarget& target, Random&) {
-  return set_until_healed(target.network.faults().loss, target.p_loss, target.p_loss);
+  return set_probability(target.network.faults().loss, target.p_loss);
 }
 
 Fault duplicate_messages(const FaultTarget& target, Random&) {
-  return set_until_healed(target.network.faults().duplicate, target.p_duplicate,
-                          target.p_duplicate);
+  return set_probability(target.network.faults().duplicate, target.p_duplicate);
 }
 
 Fault reorder_messages(const FaultTarget& target, Random&) {
-  constexpr double probability = 0.1;
-  return set_until_healed(target.network.faults().reorder, probability, probability);
+  return set_probability(target.network.faults().reorder, 0.1);
 }
 
 Fault hold_messages(const FaultTarget& target, Random& random) {
   constexpr double probabilities[] = {0.1, 0.3, 0.6};
   const double probability = probabilities[random.below(std::size(probabilities))];
-  return set_until_healed(target.network.faults().hold, probability, probability);
+  return set_probability(target.network.faults().hold, probability);
 }
 
 /// One link, or all links of a node.
@@ -208,16 +204,11 @@ Fault inject(const FaultKind& kind, const FaultTarget& target, Random& random) {
 }
 
 Partition draw_partition(const Nodes& nodes, Random& random) {
-  switch (random.below(4)) {
-    case 0:
-      return {"one", isolate(nodes, 1, random)};
-    case 1:
-      return {"majority", isolate(nodes, nodes.size() / 2, random)};
-    case 2:
-      return {"minority-third", isolate(nodes, (nodes.size() - 1) / 3, random)};
-    default:
-      return {"majorities-ring", ring_of_majorities(nodes, random)};
-  }
+  const auto shape = random.below(4);
+  if (shape == 3) return {"majorities-ring", ring_of_majorities(nodes, random)};
+  const char* const names[] = {"one", "majority", "minority-third"};
+  const std::size_t sizes[] = {1, nodes.size() / 2, (nodes.size() - 1) / 3};
+  return {names[shape], cut_between(shuffled(nodes, random), sizes[shape], sizes[shape])};
 }
 
 Partition draw_one_way(const Nodes& nodes, Random& random) {
@@ -250,14 +241,14 @@ void Nemesis::start(const std::vector<std::string>& faults) {
       schedule(scheduled, Time(0));
     else if (random_.chance(2.0 / 3))
       scheduled.timer = loop_.after(random_.between(Time(0), 4 * interval_),
-                                    [this, &scheduled] { strike(scheduled); });
+                                    [this, &scheduled] { inject_permanent(scheduled); });
   }
 }
 
 void Nemesis::suspend() {
   for (ScheduledFault& scheduled : faults_) {
     loop_.cancel(scheduled.timer);
-    if (scheduled.kind.has(FaultKind::permanent)) strike(scheduled);
+    if (scheduled.kind.has(FaultKind::permanent)) inject_permanent(scheduled);
   }
 }
 
@@ -274,8 +265,8 @@ void Nemesis::schedule(ScheduledFault& scheduled, Time delay) {
   });
 }
 
-void Nemesis::strike(ScheduledFault& scheduled) {
-  if (std::exchange(scheduled.has_struck, true)) return;
+void Nemesis::inject_permanent(ScheduledFault& scheduled) {
+  if (std::exchange(scheduled.was_injected, true)) return;
   record_(scheduled.kind.begin_f, inject(scheduled.kind, target_, random_).value);
 }
 

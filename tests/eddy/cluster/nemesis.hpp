@@ -1,14 +1,11 @@
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
 
 #include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/cluster.hpp"
-#include "tests/eddy/cluster/event_loop.hpp"
-#include "tests/eddy/cluster/network.hpp"
 
 namespace eddy {
 
@@ -77,11 +74,11 @@ class Nemesis {
     const FaultKind& kind;
     std::function<void()> heal = nullptr;  ///< null while the fault is off
     TimerId timer = {};
-    bool has_struck = false;  ///< only for a permanent fault
+    bool was_injected = false;  ///< only for a permanent fault
   };
 
   void schedule(ScheduledFault& scheduled, Time delay);
-  void strike(ScheduledFault& scheduled);
+  void inject_permanent(ScheduledFault& scheduled);
   void toggle(ScheduledFault& scheduled);
 
   EventLoop& loop_;

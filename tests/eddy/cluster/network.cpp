@@ -1,7 +1,5 @@
 #include "tests/eddy/cluster/network.hpp"
 
-#include <algorithm>
-
 namespace eddy {
 
 Time Latency::draw(Random& random) const {
@@ -18,7 +16,7 @@ Time log_uniform(Time low, Time high, Random& random) {
   return random.between(from, std::min(2 * from, high));
 }
 
-Hold RandomChoices::hold(const LinkFaults& faults) {
+Holdback RandomChoices::holdback(const LinkFaults& faults) {
   if (faults.hold == 0 || !random_.chance(faults.hold)) return {};
   return {log_uniform(32ms, 4s, random_), random_.chance(0.5)};
 }
@@ -116,7 +114,7 @@ void Network::send(Message sent) {
   transmit(envelope);
   if (!envelope.between_nodes) return;
   if (choices_->is_duplicated(faults_)) transmit(envelope);
-  if (!late_.empty()) release_late({message.dest, message.src});
+  if (!awaiting_request_.empty()) release_awaiting({message.dest, message.src});
 }
 
 void Network::transmit(const Envelope& envelope) {
@@ -125,19 +123,19 @@ void Network::transmit(const Envelope& envelope) {
   if (envelope.kind == Traffic::Kind::client) return enqueue(envelope, Time(0));
   if (!stalled_links_.empty() && stalled_links_.contains({message.src, message.dest}))
     return stalled_.push_back(envelope);
-  const Hold hold = envelope.between_nodes ? choices_->hold(faults_) : Hold();
-  if (hold.duration == Time(0))
+  const Holdback holdback = envelope.between_nodes ? choices_->holdback(faults_) : Holdback();
+  if (holdback.duration == Time(0))
     return enqueue(envelope, choices_->latency(faults_, message, envelope.between_nodes));
-  loop_.after(hold.duration, [=, this] {
-    if (!hold.awaits_request) return enqueue(envelope, Time(0));
+  loop_.after(holdback.duration, [=, this] {
+    if (!holdback.awaits_request) return enqueue(envelope, Time(0));
     const LinkFaults::Link link = {envelope.message->src, envelope.message->dest};
-    late_[link].push_back(envelope);
-    loop_.after(max_wait_for_request, [this, link] { release_late(link); });
+    awaiting_request_[link].push_back(envelope);
+    loop_.after(max_wait_for_request, [this, link] { release_awaiting(link); });
   });
 }
 
-void Network::release_late(const LinkFaults::Link& link) {
-  if (const auto late = late_.extract(link))
+void Network::release_awaiting(const LinkFaults::Link& link) {
+  if (const auto late = awaiting_request_.extract(link))
     for (const Envelope& envelope : late.mapped()) enqueue(envelope, Time(0));
 }
 

@@ -7,12 +7,10 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/choices.hpp"
-#include "tests/eddy/cluster/event_loop.hpp"
 
 namespace eddy {
 
@@ -98,16 +96,16 @@ class Network {
   void deliver_backlog(const std::string& id);
 
   /// Whether there is or was such a receiver.
-  bool knows(const std::string& id) const { return receivers_.contains(id); }
+  bool has_endpoint(const std::string& id) const { return receivers_.contains(id); }
   std::optional<Time> removed_at(const std::string& id) const;
   /// How many messages are on their way to this receiver.
-  std::size_t waiting_for(const std::string& id) const { return receivers_.at(id).queue.size(); }
+  std::size_t queued_for(const std::string& id) const { return receivers_.at(id).queue.size(); }
   /// The latency of the last message from this client.
   Time last_latency_of(const std::string& client) const {
     return receivers_.at(client).last_latency;
   }
 
-  /// Throws std::out_of_range unless the network knows() its sender and its receiver.
+  /// Throws std::out_of_range unless the network has_endpoint() its sender and its receiver.
   void send(Message message);
 
   /// Delivers the messages to this receiver that Choices held, before all others.
@@ -146,7 +144,7 @@ class Network {
   };
 
   void transmit(const Envelope& envelope);
-  void release_late(const LinkFaults::Link& link);
+  void release_awaiting(const LinkFaults::Link& link);
   void enqueue(const Envelope& envelope, Time latency);
   void requeue(Receiver& receiver, const std::vector<Envelope>& envelopes);
   void take_next(Receiver& receiver, bool is_awake);
@@ -163,7 +161,8 @@ class Network {
   std::map<std::string, Receiver> receivers_;
   std::set<LinkFaults::Link> stalled_links_;
   std::vector<Envelope> stalled_;
-  std::map<LinkFaults::Link, std::vector<Envelope>> late_;  ///< see Hold::awaits_request
+  std::map<LinkFaults::Link, std::vector<Envelope>>
+      awaiting_request_;  ///< see Hold::awaits_request
   std::uint64_t next_message_id_ = 0;
   std::uint64_t next_arrival_ = 0;
 };

@@ -27,8 +27,8 @@ struct NodeFailure : std::runtime_error {
 };
 
 /// Appended to the cause of a failure for which Maelstrom does not end the test.
-inline constexpr const char* maelstrom_goes_on =
-    "\n  (Maelstrom would go on without a word, and ignore what the node prints from here on)";
+inline constexpr const char* maelstrom_continues =
+    "\n  (Maelstrom would silently continue, and ignore all further output of the node)";
 
 /// What one node writes to its standard error.
 class NodeLog {

@@ -54,7 +54,7 @@ void ProcessHost::start() {
   loop_.watch(log_fd_, POLLIN, [this] { read_log(); });
   exit_fd_ = open_process(pid);
   // What it had started may keep its standard output open.
-  if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { read_rest(); });
+  if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { drain_and_fail(); });
 }
 
 pid_t ProcessHost::start_process(const std::vector<std::string>& command, Streams streams) {
@@ -97,7 +97,7 @@ void ProcessHost::deliver(const Message& message) {
   ++unwritten_lines_;
   const std::size_t waiting = to_write_.size() - written_;
   if (waiting > max_unread_input_bytes)
-    fail("input-unread", fmt::format("does not read its input: {} bytes wait", waiting), "");
+    fail("input-unread", fmt::format("does not read its input: {} bytes are queued", waiting), "");
   loop_.watch(input_fd_, POLLOUT, [this] { write_input(); });
 }
 
@@ -121,13 +121,13 @@ bool ProcessHost::has_read_all() const {
 }
 
 void ProcessHost::read_output() {
-  const std::size_t searched = unread_.size();
-  const bool has_ended = !read_available(output_fd_, unread_);
-  if (unread_.find('\n', searched) != std::string::npos)
-    for (const std::string& line : take_lines(unread_)) handle_line(line);
-  if (unread_.size() > max_line_bytes)
+  const std::size_t searched = partial_line_.size();
+  const bool has_ended = !read_available(output_fd_, partial_line_);
+  if (partial_line_.find('\n', searched) != std::string::npos)
+    for (const std::string& line : take_lines(partial_line_)) handle_line(line);
+  if (partial_line_.size() > max_line_bytes)
     fail("no-newline", fmt::format("printed more than {} bytes without a newline", max_line_bytes),
-         unread_);
+         partial_line_);
   if (has_ended && is_running_) handle_exit();
 }
 
@@ -137,18 +137,15 @@ void ProcessHost::handle_line(const std::string& line) {
   try {
     message = parse_output_line(line, has_more);
   } catch (const std::invalid_argument& error) {
-    const char* const hint = line.starts_with('{') ? ""
-                                                   : "\n  standard output is for messages only: "
-                                                     "print other text to standard error";
-    fail("no-message",
-         fmt::format("printed a line that is not a message: {}{}{}", error.what(), hint,
-                     maelstrom_goes_on),
-         line);
+    std::string cause = fmt::format("printed a line that is not a message: {}", error.what());
+    if (!line.starts_with('{'))
+      cause += "\n  standard output is for messages only: print other text to standard error";
+    fail("no-message", cause + maelstrom_continues, line);
   }
   if (has_more && note_.empty())
     note_ =
-        "printed more than a message on one line (are two threads printing at once?); as in "
-        "Maelstrom, only the first value counts: " +
+        "printed more than one value on a line (are two threads printing at once?); as in "
+        "Maelstrom, only the first counts: " +
         abbreviate(line);
   on_message_(std::move(message));
 }
@@ -160,23 +157,23 @@ void ProcessHost::read_log() {
 }
 
 /// Reads what the process printed before it exited, and then handles that.
-void ProcessHost::read_rest() {
-  read_pending(output_fd_, unread_);
-  for (const std::string& line : take_lines(unread_)) handle_line(line);
+void ProcessHost::drain_and_fail() {
+  read_pending(output_fd_, partial_line_);
+  for (const std::string& line : take_lines(partial_line_)) handle_line(line);
   if (is_running_) handle_exit();
 }
 
 void ProcessHost::handle_exit() {
   const int status = end_process(true);  // its output is closed a little earlier
   is_running_ = false;
-  const std::string line = unread_;
+  const std::string line = partial_line_;
   if (WIFEXITED(status))
     fail("exited", fmt::format("exited with status {}", WEXITSTATUS(status)), line);
   const int signal_number = WTERMSIG(status);
   if (signal_number == SIGKILL)  // by end_process(), or by the kernel
     fail("closed-output", "closed its standard output, or was killed (out of memory?)", line);
   fail("killed",
-       fmt::format("was ended by signal {} ({})", signal_number, strsignal(signal_number)), line);
+       fmt::format("was killed by signal {} ({})", signal_number, strsignal(signal_number)), line);
 }
 
 void ProcessHost::fail(const char* kind, const std::string& cause, const std::string& line) {
@@ -196,7 +193,7 @@ void ProcessHost::close_files() {
   for (int* const fd : {&input_fd_, &output_fd_, &log_fd_, &exit_fd_}) close_file(*fd);
   to_write_.clear();
   written_ = unwritten_lines_ = 0;
-  unread_.clear();
+  partial_line_.clear();
 }
 
 Message parse_output_line(std::string_view line, bool& has_more) {
@@ -220,7 +217,7 @@ Message parse_output_line(std::string_view line, bool& has_more) {
     if (name == "id" && !is_integer(value))
       reject("field 'id' must be an integer, got " + quote(value));
     if (name != "src" && name != "dest" && name != "body" && name != "id")
-      reject(fmt::format("a message has no field '{}' besides src, dest, body and id", name));
+      reject(fmt::format("unknown field '{}' (expected src, dest, body or id)", name));
   }
   return {json["src"], json["dest"],
           json.contains("body") ? std::move(json["body"]) : Json::object()};

@@ -1,12 +1,10 @@
 #pragma once
 
-#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
 #include "tests/eddy/cluster/os.hpp"
 
@@ -53,7 +51,7 @@ class ProcessHost : public NodeHost {
 
  private:
   void handle_line(const std::string& line);
-  void read_rest();
+  void drain_and_fail();
   [[noreturn]] void handle_exit();
   void close_file(int& fd);
   void close_files();
@@ -73,8 +71,8 @@ class ProcessHost : public NodeHost {
   int exit_fd_ = -1;                 ///< see open_process()
   std::size_t unwritten_lines_ = 0;  ///< in to_write_
   std::string to_write_;
-  std::size_t written_ = 0;  ///< bytes of to_write_ that the pipe has taken
-  std::string unread_;       ///< output that does not end with a newline yet
+  std::size_t written_ = 0;   ///< bytes of to_write_ that the pipe has taken
+  std::string partial_line_;  ///< output that does not end with a newline yet
   std::string note_;
 };
 

@@ -4,11 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
-#include <map>
-#include <memory>
-#include <utility>
-#include <vector>
 
 namespace eddy {
 namespace {
@@ -159,19 +154,18 @@ Service lin_tso() {
 
 void add_services(Network& network, Random random) {
   const auto add = [&network](const std::string& id, Service service) {
-    network.add(id, Network::Role::service,
-                [&network, id,
-                 service = std::make_shared<Service>(std::move(service))](const Message& request) {
-                  std::optional<Json> reply =
-                      network.faults().refusing_services
-                          ? std::optional(RpcError(ErrorCode::temporarily_unavailable,
-                                                   id + " refuses for now")
-                                              .to_body())
-                          : (*service)(request);
-                  if (!reply) return;
-                  (*reply)["in_reply_to"] = field(request, "msg_id");  // of any type
-                  network.send({id, request.src, std::move(*reply)});
-                });
+    const auto shared = std::make_shared<Service>(std::move(service));
+    network.add(id, Network::Role::service, [&network, id, shared](const Message& request) {
+      std::optional<Json> reply;
+      if (network.faults().refusing_services)
+        reply.emplace(
+            RpcError(ErrorCode::temporarily_unavailable, id + " refuses for now").to_body());
+      else
+        reply = (*shared)(request);
+      if (!reply) return;
+      (*reply)["in_reply_to"] = field(request, "msg_id");  // of any type
+      network.send({id, request.src, std::move(*reply)});
+    });
   };
   add("lin-kv", lin_kv());
   add("seq-kv", seq_kv(random.split()));

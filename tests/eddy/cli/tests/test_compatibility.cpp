@@ -94,7 +94,7 @@ const std::vector<Stranger>& strangers() {
       {"garbage_line.py",
        echo_test,
        failed,
-       {"the line: starting up", "print other text to standard error", "Maelstrom would go on"}},
+       {"the line: starting up", "print other text to standard error", "Maelstrom would silently"}},
       {"relative_path.sh",
        echo_test,
        failed,

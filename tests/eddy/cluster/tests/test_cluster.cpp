@@ -196,8 +196,9 @@ TEST_CASE("a node that floods the network is a failure, before the memory is ful
     for (int i = 0; i < 1'000'000; ++i)
       test.n1->send({"n1", "n0", {{"type", "retry"}, {"value", i}}});
   };
-  CHECK_THROWS_WITH(flood(), ContainsSubstring("250001 wait for n0\n  the line: {") &&
-                                 ContainsSubstring("retry"));
+  CHECK_THROWS_WITH(flood(),
+                    ContainsSubstring("250001 messages are queued for n0\n  the line: {") &&
+                        ContainsSubstring("retry"));
 }
 
 TEST_CASE("a flood of one message is found much sooner") {

@@ -417,7 +417,7 @@ TEST_CASE("a program that breaks off ends the test with the cause") {
               "threading.Timer(1, os._exit, [os.fork() and 3]).start()\n"
               "end_thread()"),
       "node n1 exited with status 3"));
-  CHECK(contains(failure("os.abort()"), "node n1 was ended by signal 6"));
+  CHECK(contains(failure("os.abort()"), "node n1 was killed by signal 6"));
   CHECK(contains(failure("os.close(1); time.sleep(1e9)"), "node n1 closed its standard output"));
 }
 
