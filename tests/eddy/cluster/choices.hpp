@@ -14,8 +14,8 @@ namespace eddy {
 using glomers::Message;
 using glomers::Random;
 
-/// Exponentially distributed with mean 1. Von Neumann's method only compares numbers; the last
-/// bits of std::log() differ between platforms.
+/// Draws from the exponential distribution with mean 1. Uses von Neumann's method, which only
+/// compares numbers, because the last bits of std::log() differ between platforms.
 inline double exponential(Random& random) {
   for (double whole = 0;; ++whole) {
     const double first = random.uniform();
@@ -29,7 +29,7 @@ inline double exponential(Random& random) {
   }
 }
 
-/// A random delay: of a message on its way, or of a process that wakes up late.
+/// A random delay, such as a message's latency or a late wake-up.
 struct Latency {
   /// The mean itself, anything from 0 to twice the mean, or an exponential distribution.
   enum class Distribution { constant, uniform, exponential };
@@ -40,14 +40,14 @@ struct Latency {
   Time draw(Random& random) const;
 };
 
-/// A time from `low` to `high` that is as likely to be within any power of two as within another.
+/// Draws a time between `low` and `high`. Each power of two is equally likely.
 Time log_uniform(Time low, Time high, Random& random);
 
 /// How long the network holds back a message.
 struct Holdback {
   Time duration{0};  ///< 0: not at all
-  /// After that, the message waits until its receiver sends something to its sender, so that it
-  /// arrives when a reply to that is expected.
+  /// If true, the message then waits until its receiver sends something to its sender, so that it
+  /// arrives just when a reply is expected.
   bool awaits_request = false;
 };
 
@@ -57,15 +57,15 @@ struct LinkFaults {
   using Link = std::pair<std::string, std::string>;  ///< from, to
 
   // Between nodes (`cut` also with services, if it names them).
-  std::multiset<Link> cut;  ///< these lose every message; one entry for each fault that cuts them
+  std::multiset<Link> cut;  ///< links that lose every message; one entry per fault
   double duplicate = 0;     ///< probability that a message arrives twice
   double hold = 0;          ///< probability that a message is held back for up to a few seconds
 
   // Between nodes, and between nodes and services.
   double loss = 0;            ///< probability that a message is lost
   double reorder = 0;         ///< probability that a message takes up to max_extra_delay longer
-  std::set<Link> slow_links;  ///< these take slow_factor times as long, and at least min_slow
-  std::set<std::string> slow_nodes;  ///< so do all links from and to these
+  std::set<Link> slow_links;  ///< slow_factor times slower, and at least min_slow
+  std::set<std::string> slow_nodes;  ///< nodes whose links are all slow
 
   // Between nodes and services.
   bool slow_services = false;      ///< each message takes up to max_extra_delay longer
@@ -82,8 +82,8 @@ struct LinkFaults {
   }
 };
 
-/// The decisions that a run leaves open: what happens to each message, and what happens between two
-/// steps of a node. RandomChoices makes them at random; the explorer tries them one by one.
+/// Makes the nondeterministic decisions of a run: what happens to each message, and what happens
+/// between two steps of a node. RandomChoices draws them; the explorer enumerates them.
 class Choices {
  public:
   /// What happens to a message that its receiver is ready to handle.
@@ -104,7 +104,7 @@ class Choices {
   /// Called for each copy of a message between nodes.
   virtual Holdback holdback(const LinkFaults&) { return {}; }
 
-  /// How long the receiver takes to accept the message. `sleeps` if the receiver had to wait.
+  /// Returns how long the receiver takes to accept the message. `sleeps` is true if it was idle.
   virtual Time handover(const Message& message, bool sleeps) = 0;
 
   virtual Action before_delivery(const Message&, bool /*involves_client*/) {

@@ -11,7 +11,7 @@ namespace {
 /// The client that sends `init`. The workload's clients are c1, c2, ...
 const std::string init_client = "c0";
 
-/// Under Maelstrom, too, the client that sends `init` takes a moment to leave after the reply.
+/// As in Maelstrom, the client that sends `init` stays for a moment after the reply.
 constexpr Time init_client_linger = 20ms;
 
 constexpr const char* duplicate_init_ok_advice =
@@ -20,7 +20,8 @@ constexpr const char* duplicate_init_ok_advice =
 /// The maximum number of messages that may be queued for one receiver.
 constexpr std::size_t max_queued = 250'000;
 
-/// A much shorter queue is a flood, too, if one message makes up a large part of what joins it.
+/// A much shorter queue also counts as a flood if one message is repeated `max_repeats` times among
+/// `max_flood_sample` new ones.
 constexpr std::size_t suspicious_queued = 5000;
 constexpr std::size_t max_repeats = 500;
 constexpr std::size_t max_flood_sample = 5000;
@@ -116,7 +117,7 @@ bool Cluster::all_are_up() const {
 
 std::vector<std::string> Cluster::notes() const {
   std::vector<std::string> notes;
-  std::set<std::string> known = {""};  // nodes run the same program, so one stands for all
+  std::set<std::string> known = {""};  // all nodes run the same program, so skip repeats
   for (const auto& [id, member] : members_)
     if (const std::string note = member.host->note(); known.insert(note).second)
       notes.push_back(fmt::format("{} {}", id, note));
@@ -200,7 +201,8 @@ void Cluster::check_for_flood(const std::string& id, const Message& message) {
   flood_sample_size_ = 0;
 }
 
-/// Returns whether the node's output is ignored from now on.
+/// Silences the node if Maelstrom would stop listening to it after this message, and returns true
+/// if so.
 bool Cluster::should_ignore(const std::string& id, const Message& message) {
   Member& member = members_.at(id);
   const Time now = loop_.now();

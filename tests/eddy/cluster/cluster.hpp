@@ -11,15 +11,14 @@
 
 namespace eddy {
 
-/// Why a node's output is ignored from then on, as in Maelstrom: most often it replied to a client
-/// that had left.
+/// A node whose output is ignored, as in Maelstrom. Usually it replied to a client that had left.
 struct Silenced {
   std::string node;
   Time time;           ///< by the event loop's clock
-  std::string reason;  ///< sentences, to follow the node's name
+  std::string reason;  ///< printed after the node's name
 };
 
-/// Messages that a node has sent with the `src` of another one or a client, which Maelstrom allows.
+/// Messages that a node sent with the `src` of another node or a client. Maelstrom allows this.
 struct SpoofedSenders {
   std::size_t count = 0;
   Message first;
@@ -33,8 +32,8 @@ struct Violations {
   std::map<std::string, SpoofedSenders> spoofed_senders;  ///< by the node that sent them
 };
 
-/// The nodes under test. Starts them, sends `init`, and connects them to the network. Throws
-/// NodeFailure from callbacks if one breaks the rules.
+/// The nodes under test. Starts them, sends `init`, and connects them to the network. The loop's
+/// run() throws NodeFailure if a node violates the protocol.
 class Cluster {
  public:
   Cluster(EventLoop& loop, Network& network, std::vector<std::string> ids,
@@ -44,7 +43,7 @@ class Cluster {
   void start(std::function<void()> on_ready);
 
   void kill(const std::string& id);
-  /// Kills a node for good.
+  /// Kills a node permanently.
   void crash(const std::string& id);
   /// Starts a dead node again. Does nothing if it is alive or has crashed.
   void restart(const std::string& id);
@@ -59,7 +58,7 @@ class Cluster {
   /// Whether all survivors are alive and have replied to `init`.
   bool all_are_up() const;
   const Violations& violations() const { return violations_; }
-  /// What the user should know about the nodes' output.
+  /// Returns warnings about the nodes for the user.
   std::vector<std::string> notes() const;
 
  private:
@@ -67,7 +66,7 @@ class Cluster {
     dead,
     starting,      ///< has not received `init`
     initializing,  ///< has received it
-    replied,       ///< has replied to it, and the reply is on its way
+    replied,       ///< has replied, and the reply is in flight
     up
   };
 
@@ -76,8 +75,8 @@ class Cluster {
     NodeState state = NodeState::dead;
     bool has_crashed = false;      ///< it stays dead
     bool silenced = false;         ///< its output is ignored
-    std::vector<Message> waiting;  ///< for the node, until it can handle them
-    std::string wrong_reply;       ///< the last line to eddy that was no reply to `init`
+    std::vector<Message> waiting;  ///< buffered until the node can handle them
+    std::string wrong_reply;       ///< the last invalid reply to `init`
     Time initialized{0};           ///< when it replied to `init`
     bool sent_init_ok_twice = false;
     TimerId init_timeout = {};
@@ -104,7 +103,7 @@ class Cluster {
   std::vector<std::string> ids_;
   std::map<std::string, Member> members_;
   Violations violations_;
-  /// Counts the latest messages to long queues, by receiver and body.
+  /// Counts recent messages to long queues, by receiver and body.
   std::map<std::string, std::size_t> flood_sample_;
   std::size_t flood_sample_size_ = 0;
   std::function<void()> on_ready_;

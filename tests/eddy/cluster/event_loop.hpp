@@ -22,16 +22,17 @@ struct Interrupted : std::runtime_error {
   Interrupted() : std::runtime_error("interrupted") {}
 };
 
-/// From now on the first SIGINT, SIGTERM or SIGHUP makes EventLoop::run() throw Interrupted, so
-/// that nodes are ended and results written. A later one ends the process.
+/// Installs signal handlers. The first SIGINT, SIGTERM or SIGHUP makes EventLoop::run() throw
+/// Interrupted, so that eddy can stop the nodes and write the results. A later one kills the
+/// process.
 void catch_interrupts();
-/// Whether there was such a signal.
+/// Returns whether one of these signals has arrived.
 bool is_interrupted();
 /// Returns and clears the interrupt flag, so that EventLoop::run() can continue.
 bool clear_interrupt();
 
-/// The event loop of eddy. Everything happens in its callbacks, one at a time, so the same code
-/// runs in real and in virtual time.
+/// All of a test runs in the callbacks of one EventLoop, one at a time, so the same code works in
+/// real and in virtual time.
 class EventLoop {
  public:
   EventLoop() = default;
@@ -41,8 +42,8 @@ class EventLoop {
 
   virtual Time now() const = 0;
 
-  /// Calls back at that time, or as soon as possible if it has passed, but never within this call.
-  /// Callbacks with the same time run in the order of these calls.
+  /// Schedules the callback for `due`, or as soon as possible if that has passed. Never calls it
+  /// directly. Callbacks that are due at the same time run in the order they were scheduled.
   TimerId at(Time due, std::function<void()> callback) {
     return timers_.at(due, std::move(callback));
   }
@@ -55,7 +56,7 @@ class EventLoop {
   void run();
   void stop() { stopped_ = true; }
 
-  /// The longest that a timer has run late since reset_lag(); always zero in virtual time. On a
+  /// Returns the longest delay of any timer since reset_lag(); always zero in virtual time. On a
   /// busy machine this adds to all measured latencies.
   Time lag() const { return lag_; }
   void reset_lag() { lag_ = Time(0); }
@@ -63,7 +64,7 @@ class EventLoop {
  protected:
   /// Runs the callbacks that are due next.
   virtual void turn() = 0;
-  /// When the next timer is due. Throws std::logic_error if there is none.
+  /// Returns when the next timer is due. Throws std::logic_error if there is none.
   Time next_timer() const;
 
   glomers::Timers timers_;
@@ -87,18 +88,18 @@ class VirtualLoop : public EventLoop {
   int callbacks_at_this_time_ = 0;
 };
 
-/// A loop with file descriptors besides timers.
+/// A loop that also waits for file descriptors.
 class PollLoop : public EventLoop {
  public:
-  /// Calls back whenever poll(2) reports one of `events`, an error or a hang-up for the descriptor.
-  /// unwatch() must be called before it is closed.
+  /// Calls `on_ready` whenever poll(2) reports one of `events`, an error or a hang-up for the
+  /// descriptor. Call unwatch() before closing it.
   void watch(int fd, short events, std::function<void()> on_ready) {
     watched_[fd] = {events, std::move(on_ready)};
   }
   void unwatch(int fd) { watched_.erase(fd); }
 
  protected:
-  /// The watched descriptors that are ready, in order. Waits for the first one, up to `max_wait`.
+  /// Waits up to `max_wait`, and returns the ready descriptors in ascending order.
   std::vector<int> ready_files(Time max_wait) const;
   void call_back(int fd);
 
@@ -119,7 +120,7 @@ class RealLoop : public PollLoop {
   void turn() override;
 };
 
-/// What wall clocks show at time 0: 2026-01-01T00:00:00Z. A run must not depend on the day.
+/// The wall-clock time at time 0: 2026-01-01T00:00:00Z. Runs must not depend on the real date.
 constexpr Time first_wall_clock = std::chrono::seconds(1767225600);
 /// After a restart a node's wall clock may be wrong by this much.
 constexpr Time max_wall_clock_step = std::chrono::seconds(10);
@@ -127,10 +128,10 @@ constexpr Time max_wall_clock_step = std::chrono::seconds(10);
 /// A node's clock in virtual time. It may run too fast or too slow.
 class SkewedClock {
  public:
-  /// What the clock shows at this true time.
+  /// Converts true time to the time on this clock.
   Time at(Time now) const { return shown_then_ + scaled(now - set_at_, rate_); }
 
-  /// The true time at which the clock shows this.
+  /// Converts the time on this clock to true time.
   Time when(Time shown) const { return set_at_ + scaled(shown - shown_then_, 1 / rate_); }
 
   /// A rate of 1 is correct.
@@ -147,7 +148,7 @@ class SkewedClock {
 
   double rate_ = 1;
   Time set_at_{0};      ///< true time when the rate was set
-  Time shown_then_{0};  ///< what the clock showed then
+  Time shown_then_{0};  ///< time on this clock when the rate was set
 };
 
 }  // namespace eddy

@@ -28,8 +28,8 @@ struct ModuleSymbol {
   Kind kind = Kind::other;
 };
 
-// The readers use offsets from the formats' specifications, as no system has headers for both. They
-// throw std::out_of_range if the file ends too early.
+// The readers use offsets from the format specifications, because no system has headers for both
+// formats. They throw std::out_of_range if the file is truncated.
 
 template <class T>
 T field_at(std::string_view file, std::uint64_t offset) {
@@ -85,7 +85,7 @@ std::vector<ModuleSymbol> elf_symbols(std::string_view file) {
         symbol.kind = info >> 4 == stb_local ? variable : exported_variable;
     }
   }
-  for (const Section& section : sections)  // which a stripped module still has
+  for (const Section& section : sections)  // even a stripped module has sections
     if ((section.flags & shf_tls) != 0) symbols.push_back({"thread_local", thread_local_variable});
   return symbols;
 }
@@ -127,7 +127,7 @@ std::vector<ModuleSymbol> mach_o_symbols(std::string_view file) {
   return symbols;
 }
 
-/// Empty if the file has another format, or is damaged.
+/// Returns no symbols if the file is damaged or has another format.
 std::vector<ModuleSymbol> module_symbols(std::string_view file) {
   try {
     if (file.starts_with("\177ELF\2\1")) return elf_symbols(file);
@@ -163,8 +163,8 @@ bool is_runtime_library(const std::string& file) {
   return file.starts_with("ld-") || contains(names, file.substr(0, file.find('.')));
 }
 
-/// Whether the function works on state of the whole process: a random generator, the environment,
-/// threads, or files.
+/// Whether the function uses process-wide state: a random generator, the environment, threads or
+/// files.
 bool uses_process_state(const std::string& name) {
   static const std::vector<std::string> functions = {
       "rand",     "random", "drand48",  "lrand48",        "mrand48", "setenv",
@@ -197,7 +197,7 @@ constexpr bool loads_modules = false;
 constexpr bool loads_modules = true;
 #endif
 
-/// The module is never unloaded.
+/// Loads the module, and never unloads it.
 const glomers::ProgramModule& load(const std::string& bin) {
   const std::string file = module_of(bin);
   const auto error = [&](const std::string& why) {
@@ -220,7 +220,7 @@ const glomers::ProgramModule& load(const std::string& bin) {
   return *module;
 }
 
-/// A module that is loaded once more, with static variables of its own.
+/// A private copy of a module, with its own static variables.
 class ModuleCopy {
  public:
   /// load() must have accepted the module.
@@ -234,7 +234,7 @@ class ModuleCopy {
   void install(glomers::Node& node) const { install_(node); }
 
  private:
-  /// The dynamic linker loads a file, and a name, only once.
+  /// Writes a new file with a new name, because the dynamic linker never loads the same one twice.
   static void* open_copy(const std::string& module) {
     static std::uint64_t copies = 0;
     std::string file = fs::temp_directory_path() / fmt::format("eddy-module-{}-XXXXXX", ++copies);

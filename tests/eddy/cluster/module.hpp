@@ -12,10 +12,10 @@
 
 namespace eddy {
 
-/// The state of a node's module outside its Node, which simulated nodes would share if they all ran
-/// the same loaded code.
+/// Describes a module's global state, which simulated nodes would share if they ran the same loaded
+/// code.
 struct ModuleState {
-  /// What each start of a node needs so that it shares nothing. Ordered by cost.
+  /// What a node needs to be isolated from the others, cheapest first.
   enum class Needs {
     nothing,
     own_copy,    ///< of the module, for its static variables
@@ -32,10 +32,10 @@ struct ModuleState {
 /// cannot be read needs its own copy.
 ModuleState module_state(std::string_view file);
 
-/// Whether there is a module beside the program.
+/// Returns whether there is a module beside the program.
 bool has_module(const std::string& bin);
 
-/// What the nodes of that module would share. The result is cached.
+/// Returns the module_state() of the program's module.
 const ModuleState& state_of_module(const std::string& bin);
 
 /// Loads the program of a node from the module `bin`.so beside its executable. Throws
@@ -50,7 +50,7 @@ const glomers::Program& load_program(const std::string& bin);
 const glomers::Install& load_application(const std::string& bin,
                                          const std::vector<std::string>& arguments);
 
-/// The directory beside this eddy with the project's nodes, each under the name of its workload.
+/// Returns the directory that contains this project's nodes, each named after its workload.
 std::filesystem::path solutions_directory();
 
 }  // namespace eddy

@@ -73,9 +73,7 @@ Partition one_way_around(const Nodes& order, Random& random) {
   return {kind == 1 ? "mute" : "deaf", cut};
 }
 
-// How each fault begins and ends. -----------------------------------------------------------------
-
-/// Two faults may cut the same link; each ends only its own cuts.
+/// Two faults may cut the same link. Healing one removes only its own cuts.
 template <auto draw, auto draw_around>
 Fault cut_links(const FaultTarget& target, Random& random) {
   const Partition partition = target.victim.empty()
@@ -124,7 +122,7 @@ Fault hold_messages(const FaultTarget& target, Random& random) {
   return set_probability(target.network.faults().hold, probability);
 }
 
-/// One link, or all links of a node.
+/// Slows down one link, or all links of a node.
 Fault slow_down(const FaultTarget& target, Random& random) {
   const Nodes& nodes = target.cluster.ids();
   const std::string& from = nodes[random.below(nodes.size())];
@@ -133,7 +131,7 @@ Fault slow_down(const FaultTarget& target, Random& random) {
   return set_until_healed(target.network.faults().slow_links, {{from, to}}, {from, to});
 }
 
-/// All services at once, as most nodes use only one of them.
+/// Affects all services at once, because most nodes use only one.
 Fault disturb_services(const FaultTarget& target, Random& random) {
   LinkFaults& faults = target.network.faults();
   const auto how = random.below(3);
@@ -275,8 +273,8 @@ void Nemesis::toggle(ScheduledFault& scheduled) {
     std::exchange(scheduled.heal, nullptr)();
     return record_(scheduled.kind.end_f, nullptr);
   }
-  // As in Maelstrom. On a busy machine an interpreter might otherwise never finish starting. And a
-  // node that one fault has killed must not be started at the end of the other one.
+  // As in Maelstrom, wait until all nodes are up. Otherwise an interpreter on a busy machine might
+  // never finish starting, and healing one fault could restart a node that another one killed.
   if (scheduled.kind.has(FaultKind::kills) && !target_.cluster.all_are_up()) return;
   const Fault fault = inject(scheduled.kind, target_, random_);
   scheduled.heal = fault.heal;

@@ -18,13 +18,13 @@ struct FaultTarget {
   std::string victim = {};  ///< the node to aim at; if empty, the fault draws its nodes
 };
 
-/// A fault that has begun.
+/// An active fault.
 struct Fault {
   Json value;  ///< what it does, for the history
   std::function<void()> heal;
 };
 
-/// Begins a fault of this kind.
+/// Injects a fault of this kind.
 Fault inject(const FaultKind& kind, const FaultTarget& target, Random& random);
 
 using Nodes = std::vector<std::string>;
@@ -34,9 +34,9 @@ struct Partition {
   Cut cut;
 };
 
-/// Draws one of Maelstrom's partitions (jepsen.nemesis.combined): "one" random node and the rest;
-/// two halves, "majority"; "minority-third", less than a third and the rest, which needs four
-/// nodes; or "majorities-ring", in which each node receives messages from a different majority.
+/// Draws one of Maelstrom's partitions (jepsen.nemesis.combined). "one" isolates a node, "majority"
+/// splits the cluster in half, "minority-third" isolates less than a third (nobody below four
+/// nodes), and "majorities-ring" lets each node receive from a different majority.
 Partition draw_partition(const Nodes& nodes, Random& random);
 
 /// Cuts links in one direction only: those from a random node, those to it, or a single one.
@@ -45,17 +45,17 @@ Partition draw_one_way(const Nodes& nodes, Random& random);
 /// Draws the nodes to kill or pause: as in Maelstrom one, a minority, a majority, or all.
 Nodes draw_targets(Nodes nodes, Random& random);
 
-/// How many nodes crash-stop takes at most: a minority, or one of two.
+/// Returns the most nodes that crash-stop may kill: a minority, or one of two.
 std::size_t max_crashes(std::size_t node_count);
 
-/// Begins and ends each fault in turn, at random intervals and independently of the others. A
-/// permanent fault strikes up to max_crashes() times: at random times, or when the load ends.
+/// Injects and heals each fault at random intervals, independently of the others. A permanent fault
+/// is injected up to max_crashes() times, at random times or when the load ends.
 class Nemesis {
  public:
-  /// Called for each beginning and end.
+  /// Called whenever a fault is injected or healed.
   using Record = std::function<void(const std::string& f, const Json& value)>;
 
-  /// The pauses are random, between 0 and twice the interval.
+  /// The time between two changes of a fault is uniform between 0 and twice the interval.
   Nemesis(EventLoop& loop, Random random, Time interval, const FaultTarget& target, Record record)
       : loop_(loop),
         random_(random),
@@ -64,9 +64,9 @@ class Nemesis {
         record_(std::move(record)) {}
 
   void start(const std::vector<std::string>& faults);
-  /// Injects the permanent faults that are left, and then begins and ends no more until stop().
+  /// Injects the remaining permanent faults, and leaves the others as they are until stop().
   void suspend();
-  /// Ends all faults that are not permanent.
+  /// Heals all faults that are not permanent.
   void stop();
 
  private:

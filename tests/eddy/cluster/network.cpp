@@ -83,7 +83,7 @@ void Network::set_status(const std::string& id, Status status) {
 
 void Network::deliver_backlog(const std::string& id) {
   Receiver& receiver = receivers_.at(id);
-  // The wait is not latency: it does not excuse a reply to a client that has left.
+  // Time in the backlog is not latency, so it does not excuse a late reply.
   for (Envelope& envelope : receiver.backlog) envelope.sent_at = loop_.now();
   requeue(receiver, std::exchange(receiver.backlog, {}));
 }
@@ -150,8 +150,8 @@ void Network::enqueue(const Envelope& envelope, Time latency) {
   take_next(receiver, false);
 }
 
-/// Lets the receiver take its next message, unless it is busy. `is_awake` if it has just handled
-/// another one: then it is not late for a message that is due already.
+/// Starts the delivery of the next message, unless the receiver is busy. `is_awake` is true if it
+/// has just handled a message, and so needs no wake-up for one that is already due.
 void Network::take_next(Receiver& receiver, bool is_awake) {
   while (!receiver.busy && !receiver.queue.empty()) {
     const Time now = loop_.now();

@@ -26,18 +26,18 @@ struct Traffic {
 
   Counts clients;
   Counts servers;
-  std::uint64_t server_bytes = 0;  ///< of the bodies sent between servers, as compact JSON
-  std::set<std::string> services;  ///< that got requests
-  std::size_t operations = 0;      ///< of clients; the network does not count them
+  std::uint64_t server_bytes = 0;  ///< total size of server bodies, as compact JSON
+  std::set<std::string> services;  ///< the services that received requests
+  std::size_t operations = 0;      ///< client operations; set by the caller
 
   Counts& of(Kind kind) { return kind == Kind::client ? clients : servers; }
 
-  /// Messages between servers. Without operations it is 0.
+  /// These count traffic between servers, and return 0 if there were no operations.
   double messages_per_operation() const;
   double bytes_per_operation() const;
 
-  /// {"all", "clients", "servers"}, with the fields of Maelstrom's results, and "services".
-  /// "servers" also has "bytes" and "bytes-per-op".
+  /// Returns {"all", "clients", "servers", "services"}, with the fields of Maelstrom's results.
+  /// "servers" also contains "bytes" and "bytes-per-op".
   Json to_json() const;
 };
 
@@ -51,8 +51,8 @@ struct NetworkEvent {
   const Message& message;
 };
 
-/// Maelstrom's network. Each receiver has a queue in the order of delivery time, and handles one
-/// message after the other.
+/// Maelstrom's network. Each receiver has a queue ordered by delivery time, and handles one message
+/// at a time.
 class Network {
  public:
   enum class Role { node, service, client };
@@ -69,12 +69,12 @@ class Network {
   enum class Delivery { head_of_line, ideal };
 
   struct Options {
-    Latency latency = {};  ///< except for messages from and to clients, which have none
+    Latency latency = {};  ///< does not apply to client messages
     Delivery delivery = Delivery::head_of_line;
-    /// A receiver takes a random time up to this for each message. Virtual time needs it: otherwise
-    /// everything that follows from a message would happen at the same time, in a fixed order.
+    /// A receiver spends a random time up to this on each message. Without it, all consequences of
+    /// a message would happen at the same virtual time, in a fixed order.
     Time max_handover{0};
-    Latency lateness = {};  ///< how late a receiver that sleeps wakes up, as on a busy machine
+    Latency lateness = {};  ///< wake-up delay of an idle receiver, as on a busy machine
   };
 
   using OnReceive = std::function<void(const Message&)>;
@@ -89,30 +89,30 @@ class Network {
       : loop_(loop), choices_(std::move(choices)), delivery_(delivery) {}
 
   void add(const std::string& id, Role role, OnReceive on_receive);
-  /// Removes a client that leaves. Messages to it are lost from now on, but not an error.
+  /// Removes a client. Later messages to it are lost, which is not an error.
   void remove(const std::string& id);
   void set_status(const std::string& id, Status status);
   /// Delivers the messages that arrived while the node was dead, before all others.
   void deliver_backlog(const std::string& id);
 
-  /// Whether there is or was such a receiver.
+  /// Returns whether `id` was ever added, even if it has been removed since.
   bool has_endpoint(const std::string& id) const { return receivers_.contains(id); }
   std::optional<Time> removed_at(const std::string& id) const;
-  /// How many messages are on their way to this receiver.
+  /// Returns the number of messages in flight to this receiver.
   std::size_t queued_for(const std::string& id) const { return receivers_.at(id).queue.size(); }
-  /// The latency of the last message from this client.
+  /// Returns the latency of the last message from this client.
   Time last_latency_of(const std::string& client) const {
     return receivers_.at(client).last_latency;
   }
 
-  /// Throws std::out_of_range unless the network has_endpoint() its sender and its receiver.
+  /// Throws std::out_of_range if the sender or the receiver was never added.
   void send(Message message);
 
   /// Delivers the messages to this receiver that Choices held, before all others.
   void release(const std::string& id);
 
-  /// Keeps the messages that are sent on these links until end_stall(), which delivers them in
-  /// order, as TCP does when a link recovers.
+  /// Buffers the messages sent on these links until end_stall(), which delivers them in order, as
+  /// TCP does when a link recovers.
   void stall(std::set<LinkFaults::Link> links) { stalled_links_ = std::move(links); }
   void end_stall();
 

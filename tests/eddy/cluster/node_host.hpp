@@ -16,13 +16,13 @@ namespace eddy {
 
 using glomers::Message;
 
-/// A node exited, did not start, or broke the protocol. what() names the node, the reason, the line
-/// that it printed, and the last lines of its log.
+/// A node exited, failed to start, or violated the protocol. what() includes the node, the cause,
+/// the offending line, and the end of the node's log.
 struct NodeFailure : std::runtime_error {
   NodeFailure(std::string what_kind, std::string node_id, const std::string& cause,
               const std::string& line, const std::deque<std::string>& last_log_lines);
 
-  std::string kind;  ///< what happened, in a word: "exited"
+  std::string kind;  ///< a short identifier, such as "exited"
   std::string node;
 };
 
@@ -30,13 +30,13 @@ struct NodeFailure : std::runtime_error {
 inline constexpr const char* maelstrom_continues =
     "\n  (Maelstrom would silently continue, and ignore all further output of the node)";
 
-/// What one node writes to its standard error.
+/// The standard error of one node.
 class NodeLog {
  public:
   struct Options {
     std::string directory;  ///< where <node>.log is written; empty for no file
     bool show = false;      ///< also print it on eddy's own standard error
-    /// Called for each line that last_lines() may have; may be null.
+    /// Called for each line that last_lines() does not omit; may be null.
     std::function<void(const std::string& node, const std::string& line)> on_line = nullptr;
   };
 
@@ -70,16 +70,15 @@ class NodeHost {
 
   virtual ~NodeHost() = default;
 
-  /// Starts a new node, without any state of an earlier one but its files.
+  /// Starts the node. Only its files survive from earlier starts.
   virtual void start() = 0;
   virtual void kill() = 0;
-  /// Takes from the files of a dead node what it had not synced, as a power failure does. Returns
-  /// the names of those that have changed.
+  /// Discards a dead node's unsynced writes. Returns the names of the files that changed.
   virtual std::vector<std::string> lose_unsynced() { return {}; }
-  /// Stops the node until resume(). Messages wait.
+  /// Stops the node until resume(). Its messages are buffered.
   virtual void pause() = 0;
   virtual void resume() = 0;
-  /// The speed of the node's clock; 1 is correct.
+  /// Sets the speed of the node's clock; 1 is correct.
   virtual void set_clock_rate(double rate) = 0;
   /// Replaces the generator of the node's random delays, if its steps take virtual time.
   virtual void reseed(glomers::Random) {}
@@ -89,9 +88,9 @@ class NodeHost {
   virtual std::deque<std::string> last_log_lines() const = 0;
   /// Whether the node has read all its input.
   virtual bool has_read_all() const { return true; }
-  /// How many delivered messages do not fit into the node's input yet.
+  /// Returns how many delivered messages are waiting for room in the node's input pipe.
   virtual std::size_t unread_messages() const { return 0; }
-  /// What the user should know about the node's output, to be printed after its name; or empty.
+  /// Returns a warning to print after the node's name, or "".
   virtual std::string note() const { return ""; }
 };
 

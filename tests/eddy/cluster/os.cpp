@@ -29,7 +29,7 @@ void end_with_parent() {
   _exit(main());
 }
 
-/// Lets the owner list and change a directory and those below it. Follows no symbolic links.
+/// Recursively gives the owner full access to directories. Does not follow symbolic links.
 void unlock_directories(const fs::path& path) {
   std::error_code ignored;
   if (!fs::is_directory(fs::symlink_status(path, ignored))) return;
@@ -57,7 +57,7 @@ void execute(std::vector<std::string> command, Streams streams) {
 
 ChildProcess::ChildProcess(const std::function<int()>& main) {
   signal(SIGCHLD, SIG_DFL);  // if eddy's parent ignores it, the system discards exit statuses
-  std::cout.flush();         // or both processes would print what is buffered
+  std::cout.flush();         // otherwise both processes print the buffer
   pid_ = fork();
   if (pid_ < 0) throw_errno("fork");
   if (pid_ == 0) run_as_child(main);
@@ -70,7 +70,7 @@ ChildProcess::ChildProcess(const std::vector<std::string>& command, Streams stre
         dprintf(streams.errors, "cannot enter %s: %s\n", directory.c_str(), std::strerror(errno));
         return 127;
       }) {
-  setpgid(pid_, pid_);  // here, too, as the child may not have run yet
+  setpgid(pid_, pid_);  // also in the parent, since the child may not have run yet
 }
 
 bool ChildProcess::has_exited() const {

@@ -1,6 +1,6 @@
 #pragma once
 
-// Helpers for processes and pipes, and what Linux and macOS do differently.
+// Child processes, pipes and temporary directories, and the differences between Linux and macOS.
 
 #include <fcntl.h>
 #include <signal.h>
@@ -37,7 +37,7 @@ namespace eddy {
   throw std::system_error(errno, std::generic_category(), what);
 }
 
-/// Returns the child's status, as waitpid() does. Signals do not end the wait.
+/// Like waitpid(), but retries after signals and returns the status.
 inline int wait_for(pid_t pid, int options = 0) {
   int status = 0;
   while (waitpid(pid, &status, options) < 0 && errno == EINTR) continue;
@@ -49,7 +49,7 @@ struct Pipe {
   int write_end;
 };
 
-/// A pipe that started programs inherit only through dup2().
+/// Creates a pipe whose ends are closed on exec.
 inline Pipe make_pipe() {
   int ends[2];
   if (pipe(ends) != 0) throw_errno("pipe");
@@ -57,7 +57,7 @@ inline Pipe make_pipe() {
   return {ends[0], ends[1]};
 }
 
-/// Appends what can be read from the pipe. Returns false at its end.
+/// Reads from the pipe once and appends to `text`. Returns false at end of file.
 inline bool read_available(int fd, std::string& text) {
   char buffer[1 << 16];
   const ssize_t count = read(fd, buffer, sizeof buffer);
@@ -65,7 +65,7 @@ inline bool read_available(int fd, std::string& text) {
   return count > 0 || (count < 0 && (errno == EINTR || errno == EAGAIN));
 }
 
-/// The number of unread bytes in a pipe; 0 if `fd` is negative.
+/// Returns the number of unread bytes in a pipe, or 0 if `fd` is negative.
 int bytes_in(int fd);
 
 /// Appends the bytes that are in the pipe now. Returns even if another process keeps the pipe open
@@ -119,7 +119,7 @@ class ChildProcess {
   std::optional<int> status_;
 };
 
-/// How long a copy of eddy may take to clean up after SIGTERM.
+/// How long a forked eddy may take to clean up after SIGTERM.
 constexpr Time cleanup_period = 10s;
 
 /// A new, empty directory under $TMPDIR. The destructor removes it, whatever the permissions of its
@@ -138,7 +138,7 @@ class TemporaryDirectory {
   std::filesystem::path path_;
 };
 
-/// The name by which this program was called.
+/// Returns argv[0].
 inline const char* invocation_name() {
 #ifdef __APPLE__
   return (*_NSGetArgv())[0];
@@ -147,7 +147,7 @@ inline const char* invocation_name() {
 #endif
 }
 
-/// The path of this program's file.
+/// Returns the path of the running executable.
 inline std::filesystem::path executable_path() {
 #ifdef __APPLE__
   std::uint32_t size = 0;
@@ -162,8 +162,7 @@ inline std::filesystem::path executable_path() {
 #endif
 }
 
-/// A descriptor for which poll() reports POLLIN once this child has exited. -1 if the system has
-/// none: Linux before 5.3.
+/// Returns a descriptor that becomes readable when the child exits, or -1 on Linux before 5.3.
 inline int open_process(pid_t pid) {
 #ifdef __APPLE__
   const int events = kqueue();
@@ -176,8 +175,8 @@ inline int open_process(pid_t pid) {
 #endif
 }
 
-/// How many files a process may open if it raises its limit. macOS reports an infinite number, but
-/// refuses more than OPEN_MAX.
+/// Returns the highest limit on open files that setrlimit() accepts. macOS reports infinity, but
+/// rejects more than OPEN_MAX.
 inline rlim_t max_open_files(const rlimit& bounds) {
 #ifdef __APPLE__
   return std::min<rlim_t>(bounds.rlim_max, OPEN_MAX);

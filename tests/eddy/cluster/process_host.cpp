@@ -13,11 +13,11 @@
 namespace eddy {
 namespace {
 
-// Limits for nodes that would otherwise use up the memory.
+// These limits keep a broken node from exhausting eddy's memory.
 constexpr std::size_t max_line_bytes = 1 << 25;
 constexpr std::size_t max_unread_input_bytes = 1 << 28;
 
-/// As under Maelstrom, the shell runs scripts that have no first line "#!...".
+/// As in Maelstrom, a script without a "#!" line is run by the shell.
 std::vector<std::string> with_shell_if_needed(std::vector<std::string> command) {
   std::string line;
   std::ifstream file(command[0]);
@@ -53,7 +53,7 @@ void ProcessHost::start() {
   loop_.watch(output_fd_, POLLIN, [this] { read_output(); });
   loop_.watch(log_fd_, POLLIN, [this] { read_log(); });
   exit_fd_ = open_process(pid);
-  // What it had started may keep its standard output open.
+  // End of file is not enough to detect an exit: a child may keep the standard output open.
   if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { drain_and_fail(); });
 }
 
@@ -156,7 +156,7 @@ void ProcessHost::read_log() {
   log_.write(text);
 }
 
-/// Reads what the process printed before it exited, and then handles that.
+/// Handles the remaining output of a process that has exited, and then reports the exit.
 void ProcessHost::drain_and_fail() {
   read_pending(output_fd_, partial_line_);
   for (const std::string& line : take_lines(partial_line_)) handle_line(line);
@@ -164,7 +164,7 @@ void ProcessHost::drain_and_fail() {
 }
 
 void ProcessHost::handle_exit() {
-  const int status = end_process(true);  // its output is closed a little earlier
+  const int status = end_process(true);  // the output closes just before the exit
   is_running_ = false;
   const std::string line = partial_line_;
   if (WIFEXITED(status))

@@ -10,10 +10,10 @@
 
 namespace eddy {
 
-/// A node in a process of its own, which reads and writes messages as lines of JSON. It leads a
-/// process group, so that whatever it starts is paused and killed with it. It runs in a directory
-/// of its own, which is empty at first and lives as long as this object. If it exits or prints
-/// something else, the loop's run() throws NodeFailure.
+/// Runs a node as a process that reads and writes messages as lines of JSON. The process leads a
+/// process group, so its children are paused and killed with it. Its working directory starts out
+/// empty and lives as long as this object. If it exits or prints anything but messages, the loop's
+/// run() throws NodeFailure.
 class ProcessHost : public NodeHost {
  public:
   /// `command` is the program's absolute path and its arguments.
@@ -41,8 +41,8 @@ class ProcessHost : public NodeHost {
   const std::filesystem::path& directory() const { return directory_.path(); }
   /// Starts the program in the node's directory, and returns its process id.
   virtual pid_t start_process(const std::vector<std::string>& command, Streams streams);
-  /// Kills the process and everything that it started. If it is about to exit by itself, gives it
-  /// time to do so. Returns its status, as waitpid() does.
+  /// Kills the process and its children, after a grace period if `is_exiting`. Returns the status
+  /// from waitpid().
   virtual int end_process(bool is_exiting);
 
   virtual void write_input();
@@ -71,20 +71,19 @@ class ProcessHost : public NodeHost {
   int exit_fd_ = -1;                 ///< see open_process()
   std::size_t unwritten_lines_ = 0;  ///< in to_write_
   std::string to_write_;
-  std::size_t written_ = 0;   ///< bytes of to_write_ that the pipe has taken
-  std::string partial_line_;  ///< output that does not end with a newline yet
+  std::size_t written_ = 0;   ///< bytes of to_write_ already written
+  std::string partial_line_;  ///< output after the last newline
   std::string note_;
 };
 
-/// Reads a line of a node's output, with Maelstrom's rules: an object with strings `src` and
-/// `dest`, any `body`, perhaps an integer `id`, and no other field. What follows the object does
-/// not count, and sets `has_more`. An empty line is a message without `src` and `dest`. Throws
+/// Parses a line of a node's output by Maelstrom's rules: an object with the strings `src` and
+/// `dest`, any `body`, an optional integer `id`, and no other field. Ignores text after the object,
+/// and sets `has_more` if there is any. An empty line yields an empty `src` and `dest`. Throws
 /// std::invalid_argument.
 Message parse_output_line(std::string_view line, bool& has_more);
 
-/// Explains why a script cannot run if the cause is its first line ("#!..."); the system only
-/// reports that there is no such file. Empty if the line is fine, or if the program is not a
-/// script.
+/// Returns what is wrong with a script's "#!" line, for which execv() would only report a missing
+/// file. Returns "" if the line is fine or the program is not a script.
 std::string shebang_error(const std::string& bin);
 
 }  // namespace eddy

@@ -11,7 +11,7 @@ namespace {
 using glomers::ErrorCode;
 using glomers::RpcError;
 
-/// The field of the request's body, or null.
+/// Returns a field of the request's body, or null if it is missing.
 const Json& field(const Message& request, const char* name) {
   static const Json null;
   const Json* const value = find_ptr(request.body, name);
@@ -24,11 +24,11 @@ std::string key_of(const Message& request) {
 
 /// What a request does to a key.
 struct KvStep {
-  std::optional<Json> reply;      ///< none for an unknown type of request
+  std::optional<Json> reply;      ///< nullopt if the request's type is unknown
   const Json* written = nullptr;  ///< the key's new value, in the request
 };
 
-/// The requests that all key-value services share. `value` is null if the key does not exist.
+/// Applies a read, write or cas to a key. `value` is null if the key does not exist.
 KvStep kv_step(const Message& request, const Json* value, bool cas_can_create = true) {
   const Json& type = field(request, "type");
   if (type == "write") return {Json{{"type", "write_ok"}}, &field(request, "value")};
@@ -62,7 +62,7 @@ class SequentialMap {
       if (step.reply) seen = drawn;
       return step.reply;
     }
-    // It would change that state, so it runs on the newest one instead.
+    // The request is a write, so it runs on the newest state instead.
     seen = ++newest_;
     step = kv_step(request, value_in(versions, newest_));
     if (step.written) versions[newest_] = *step.written;
@@ -71,7 +71,7 @@ class SequentialMap {
   }
 
  private:
-  using Versions = std::map<std::uint64_t, Json>;  ///< of a key, by the state that wrote them
+  using Versions = std::map<std::uint64_t, Json>;  ///< a key's values, by state number
 
   static const Json* value_in(const Versions& versions, std::uint64_t state) {
     const auto later = versions.upper_bound(state);
@@ -82,14 +82,14 @@ class SequentialMap {
 
   Random random_;
   std::map<std::string, Versions> versions_;
-  std::map<std::string, std::uint64_t> last_seen_;  ///< states, by client
+  std::map<std::string, std::uint64_t> last_seen_;  ///< state number, by client
   std::uint64_t newest_ = 0;
 };
 
 /// One of the two replicas of lww-kv.
 class LwwMap {
  public:
-  /// Takes over what was written to the other replica since the last merge.
+  /// Copies the other replica's writes since the last merge.
   void merge(LwwMap& other) {
     if (&other == this) return;
     clock_ = std::max(clock_, other.clock_);

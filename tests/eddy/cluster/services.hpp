@@ -7,9 +7,8 @@
 
 namespace eddy {
 
-/// One of Maelstrom's services. It handles one request after the other, and returns the body of the
-/// reply without in_reply_to, or nothing if it does not support the type of the request. A field
-/// that is missing in the request counts as null.
+/// One of Maelstrom's services. Returns the body of the reply without in_reply_to, or nullopt if it
+/// does not support the request's type. Missing fields count as null.
 using Service = std::function<std::optional<Json>(const Message& request)>;
 
 /// A linearizable key-value map.
@@ -29,7 +28,7 @@ Service lin_tso();
 
 inline const Words service_names = {"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
 
-/// Adds all four to the network.
+/// Adds all four services to the network.
 void add_services(Network& network, Random random);
 
 }  // namespace eddy

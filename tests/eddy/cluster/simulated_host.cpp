@@ -72,12 +72,12 @@ void SimulatedHost::deliver(const Message& message) {
 }
 
 void SimulatedHost::handle(const Message& message, Time received) {
-  if (type_of(message.body).empty())  // a process would not take it for a message
+  if (type_of(message.body).empty())  // a real node's parser would reject it
     return log_.write(fmt::format("{}: ignored input: {}\n", id_, json_text(message)));
   run_step([&] { node_->deliver(message, step_time(), received); });
 }
 
-/// The time to pass to the node. It never goes back, though rounding may set the clock back.
+/// Returns the time to pass to the node. It is monotonic even if rounding sets the clock back.
 Time SimulatedHost::step_time() const {
   return std::max(last_step_, clock_.at(loop_.now()));
 }
@@ -100,8 +100,8 @@ void SimulatedHost::set_alarm() {
   if (!node_ || paused_) return;
   const auto due = node_->next_due();
   if (!due) return;
-  const Time late =
-      *due > clock_.at(loop_.now()) ? lateness_.draw(random_) : Time(0);  // only a sleeper is late
+  const Time late = *due > clock_.at(loop_.now()) ? lateness_.draw(random_)
+                                                  : Time(0);  // only an idle node is late
   alarm_ = loop_.at(clock_.when(*due) + late, [this, due = *due] { run_timers(due); });
 }
 

@@ -12,11 +12,11 @@
 
 namespace eddy {
 
-/// A node as an object in this process. Its work takes no time. A broken invariant in it is thrown
-/// as NodeFailure.
+/// Runs a node as an object in this process. Its handlers take no virtual time. A violated
+/// invariant is thrown as NodeFailure.
 class SimulatedHost : public NodeHost {
  public:
-  /// `lateness` is how late its timers run, as on a busy machine. `choices` may be null.
+  /// `lateness` delays its timers, as on a busy machine. `choices` may be null.
   SimulatedHost(EventLoop& loop, glomers::Random random, glomers::Install install,
                 const std::string& id, const NodeLog::Options& log, OnMessage on_message,
                 Latency lateness = {}, std::shared_ptr<Choices> choices = nullptr);
