@@ -1,8 +1,6 @@
 #include "tests/eddy/cluster/traced/disk.hpp"
 
-#include <fcntl.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <fstream>

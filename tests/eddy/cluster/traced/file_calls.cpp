@@ -1,14 +1,11 @@
 // System calls on regular files, and their effect on a node's Disk.
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
-#include <sys/uio.h>
 
 #include <fstream>
 #include <sstream>
 
-#include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/traced/tracer.hpp"
 
 namespace eddy {

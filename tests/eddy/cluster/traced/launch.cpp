@@ -1,31 +1,27 @@
 // How a node's process starts, and what is changed in a program so that it sees virtual time and
 // the same memory in each run.
 
-#include <elf.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <limits.h>
+#include <linux/filter.h>
 #include <linux/sched.h>
-#include <signal.h>
+#include <linux/seccomp.h>
 #include <sys/auxv.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/personality.h>
-#include <sys/ptrace.h>
+#include <sys/prctl.h>
 #include <sys/shm.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <sstream>
-#include <string_view>
 #include <thread>
 
-#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/traced/tracer.hpp"
 
 // The code of the clock (read_clock), from the linker.
@@ -229,6 +225,86 @@ pid_t fork_with_id(pid_t id) {
   arguments.set_tid_size = 1;
   const auto pid = static_cast<pid_t>(syscall(SYS_clone3, &arguments, sizeof arguments));
   return pid < 0 ? fork() : pid;
+}
+
+// These calls always stop the thread on entry.
+const Syscalls stopping_calls = {
+    // clocks, random numbers, and the number of processors
+    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
+    SYS_sched_getaffinity,
+    // waits
+    SYS_nanosleep, SYS_clock_nanosleep, SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6,
+    SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2, SYS_futex, SYS_rt_sigtimedwait,
+    SYS_sched_yield, SYS_getpid, clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer,
+    SYS_alarm, SYS_timer_settime,
+    // may block, or wake another thread
+    SYS_read, SYS_write, SYS_readv, SYS_writev, SYS_recvfrom, SYS_recvmsg, SYS_sendto, SYS_sendmsg,
+    SYS_accept, SYS_accept4, SYS_connect, SYS_wait4, SYS_waitid, SYS_flock, SYS_pause,
+    SYS_rt_sigsuspend, SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo,
+    SYS_pidfd_send_signal, SYS_exit_group};
+
+/// Installs a seccomp filter that stops the calling thread at the system calls that the tracer
+/// handles. The thread must already be traced. Some calls stop it only if `has_disk`.
+void install_syscall_filter(bool has_disk) {
+  std::vector<sock_filter> filter;
+  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
+    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
+                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
+  };
+  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
+  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
+  const auto end_if_call = [&](std::uint64_t number, std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
+    end(action);
+  };
+  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
+                                   std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
+    load(offsetof(seccomp_data, args) + 8 * index);
+    add(BPF_JMP | test | BPF_K, value, 0, 1);
+    end(action);
+    load(offsetof(seccomp_data, nr));
+  };
+  load(offsetof(seccomp_data, nr));
+  // A poll for events that does not wait needs no stop.
+  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
+    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
+  for (const auto call : stopping_calls) end_if_call(call, SECCOMP_RET_TRACE);
+  const struct {
+    long call;
+    std::size_t index, value;
+  } calls_with_argument[] = {
+      // may make standard input another file, or change whether reading it waits
+      {SYS_close, 0, STDIN_FILENO},
+      {SYS_dup2, 1, STDIN_FILENO},
+      {SYS_dup3, 1, STDIN_FILENO},
+      {SYS_fcntl, 1, F_SETFL},
+      {SYS_ioctl, 1, FIONBIO},
+      // wait for a lock
+      {SYS_fcntl, 1, F_SETLKW},
+      {SYS_fcntl, 1, F_OFD_SETLKW},
+      // limit later waits
+      {SYS_setsockopt, 2, SO_RCVTIMEO},
+      {SYS_setsockopt, 2, SO_SNDTIMEO}};
+  for (const auto& [call, index, value] : calls_with_argument)
+    end_if_argument(call, index, BPF_JEQ, value, SECCOMP_RET_TRACE);
+  for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
+    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
+  for (const auto call : file_changing_calls) end_if_call(call, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
+  if (has_disk) {
+    for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
+  }
+  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
+  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
+  end(SECCOMP_RET_ALLOW);
+  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
+      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
+    throw_errno("seccomp");
 }
 
 }  // namespace

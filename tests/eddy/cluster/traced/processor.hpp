@@ -121,4 +121,30 @@ const std::vector<std::pair<std::string, std::string>> cycle_counters;  // Go ta
 
 #endif
 
+// Access to the memory and registers of a stopped thread.
+
+inline bool read_memory(pid_t tid, std::uint64_t address, void* data, std::size_t size) {
+  const iovec here = {data, size};
+  const iovec there = {reinterpret_cast<void*>(address), size};
+  return process_vm_readv(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+}
+
+inline bool write_memory(pid_t tid, std::uint64_t address, const void* data, std::size_t size) {
+  const iovec here = {const_cast<void*>(data), size};
+  const iovec there = {reinterpret_cast<void*>(address), size};
+  return process_vm_writev(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+}
+
+inline Registers get_registers(pid_t tid) {
+  Registers registers = {};
+  const iovec data = {&registers, sizeof registers};
+  ptrace(PTRACE_GETREGSET, tid, NT_PRSTATUS, &data);
+  return registers;
+}
+
+inline void set_registers(pid_t tid, const Registers& registers) {
+  const iovec data = {const_cast<Registers*>(&registers), sizeof registers};
+  ptrace(PTRACE_SETREGSET, tid, NT_PRSTATUS, &data);
+}
+
 }  // namespace eddy

@@ -1,34 +1,23 @@
 // What happens when a thread of a node makes a system call.
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <limits.h>
-#include <linux/filter.h>
 #include <linux/futex.h>
-#include <linux/seccomp.h>
-#include <signal.h>
-#include <sys/ioctl.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
-#include <unistd.h>
 
-#include <cerrno>
-#include <cstddef>
 #include <fstream>
 
-#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/traced/tracer.hpp"
 
 namespace eddy {
 namespace {
 
-/// What the kernel returns inside when a signal interrupts a system call that it may repeat.
-constexpr std::int64_t restart_unless_handled = -514;
+// Kernel-internal results of a call that a signal has interrupted (linux/errno.h).
+constexpr std::int64_t first_restart_code = -516;      // ERESTART_RESTARTBLOCK
+constexpr std::int64_t restart_unless_handled = -514;  // ERESTARTNOHAND
+constexpr std::int64_t last_restart_code = -512;       // ERESTARTSYS
 
 /// Linux ends waits up to this much late (prctl(2), PR_SET_TIMERSLACK).
 constexpr Time timer_slack = 50us;
@@ -37,21 +26,6 @@ constexpr Time timer_slack = 50us;
 constexpr Time min_idle_sleep = 1ms;
 constexpr Time max_idle_sleep = 10ms;
 
-// These stop a thread when they begin.
-const Syscalls stopping_calls = {
-    // clocks, random numbers, and the number of processors
-    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
-    SYS_sched_getaffinity,
-    // waits
-    SYS_nanosleep, SYS_clock_nanosleep, SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6,
-    SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2, SYS_futex, SYS_rt_sigtimedwait,
-    SYS_sched_yield, SYS_getpid, clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer,
-    SYS_alarm, SYS_timer_settime,
-    // may block, or wake another thread
-    SYS_read, SYS_write, SYS_readv, SYS_writev, SYS_recvfrom, SYS_recvmsg, SYS_sendto, SYS_sendmsg,
-    SYS_accept, SYS_accept4, SYS_connect, SYS_wait4, SYS_waitid, SYS_flock, SYS_pause,
-    SYS_rt_sigsuspend, SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo,
-    SYS_pidfd_send_signal, SYS_exit_group};
 const Syscalls signalling_calls = {SYS_kill,
                                    SYS_tkill,
                                    SYS_tgkill,
@@ -67,10 +41,6 @@ const Syscalls polling_calls = {SYS_poll,       SYS_ppoll,       SYS_select,    
                                 SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2};
 
 constexpr Time max_sync = 5ms;
-
-bool is_wall_clock(std::uint64_t id) {
-  return id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
-}
 
 /// Reads a timespec, or a timeval if the unit is 1 us.
 Time read_time(pid_t tid, std::uint64_t address, Time unit = Time(1)) {
@@ -102,121 +72,119 @@ Time sum(Time a, Time b) {
   return b > Time::max() - a ? Time::max() : a + b;
 }
 
-}  // namespace
-
-void install_syscall_filter(bool has_disk) {
-  std::vector<sock_filter> filter;
-  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
-    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
-                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
-  };
-  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
-  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
-  const auto end_if_call = [&](std::uint64_t number, std::uint32_t action) {
-    add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
-    end(action);
-  };
-  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
-                                   std::uint32_t action) {
-    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
-    load(offsetof(seccomp_data, args) + 8 * index);
-    add(BPF_JMP | test | BPF_K, value, 0, 1);
-    end(action);
-    load(offsetof(seccomp_data, nr));
-  };
-  load(offsetof(seccomp_data, nr));
-  // A poll for events that does not wait needs no stop.
-  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
-    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
-  for (const auto call : stopping_calls) end_if_call(call, SECCOMP_RET_TRACE);
-  const struct {
-    long call;
-    std::size_t index, value;
-  } calls_with_argument[] = {
-      // may make standard input another file, or change whether reading it waits
-      {SYS_close, 0, STDIN_FILENO},
-      {SYS_dup2, 1, STDIN_FILENO},
-      {SYS_dup3, 1, STDIN_FILENO},
-      {SYS_fcntl, 1, F_SETFL},
-      {SYS_ioctl, 1, FIONBIO},
-      // wait for a lock
-      {SYS_fcntl, 1, F_SETLKW},
-      {SYS_fcntl, 1, F_OFD_SETLKW},
-      // limit later waits
-      {SYS_setsockopt, 2, SO_RCVTIMEO},
-      {SYS_setsockopt, 2, SO_SNDTIMEO}};
-  for (const auto& [call, index, value] : calls_with_argument)
-    end_if_argument(call, index, BPF_JEQ, value, SECCOMP_RET_TRACE);
-  for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
-    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
-  for (const auto call : file_changing_calls) end_if_call(call, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
-  if (has_disk) {
-    for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
-    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
-    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
-    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
-  }
-  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
-  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
-  end(SECCOMP_RET_ALLOW);
-  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
-    throw_errno("seccomp");
+/// Returns how far the clock `id` is ahead of the node's monotonic clock.
+Time clock_offset(const TracedNode& node, std::uint64_t id) {
+  const bool is_wall = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
+  return Time(is_wall ? node.page->wall_offset_ns : 0);
 }
 
-void Tracer::begin_syscall(TracedThread& thread) {
+/// Reads a duration from the thread's memory, and returns when it ends.
+Time relative_deadline(const TracedThread& thread, std::uint64_t address, Time now,
+                       Time unit = Time(1)) {
+  return sum(now, read_time(thread.tid, address, unit));
+}
+
+/// Reads a time on the clock `id` from the thread's memory, and converts it to monotonic time.
+Time absolute_deadline(const TracedThread& thread, std::uint64_t address, std::uint64_t id) {
+  const Time time = read_time(thread.tid, address);
+  return time == Time::max() ? time : time - clock_offset(thread.node, id);
+}
+
+bool inherits_priority(std::uint64_t operation) {
+  return operation == FUTEX_LOCK_PI || operation == FUTEX_LOCK_PI2 || operation == FUTEX_UNLOCK_PI;
+}
+
+Time futex_deadline(const TracedThread& thread, Registers& r, Time now) {
+  const auto operation = r[1] & FUTEX_CMD_MASK;
+  if (r[3] == 0) return Time::max();
+  if (operation == FUTEX_WAIT) return relative_deadline(thread, r[3], now);
+  if (operation != FUTEX_WAIT_BITSET && operation != FUTEX_LOCK_PI && operation != FUTEX_LOCK_PI2)
+    return Time::max();
+  const bool is_wall = r[1] & FUTEX_CLOCK_REALTIME || operation == FUTEX_LOCK_PI;
+  return absolute_deadline(thread, r[3], is_wall ? CLOCK_REALTIME : CLOCK_MONOTONIC);
+}
+
+struct CallTimeout {
+  Time end;                    ///< Time::max() if the call waits forever
+  int argument;                ///< index of the argument that holds the timeout
+  std::uint64_t infinite = 0;  ///< the value of that argument that means no timeout
+};
+
+/// Returns nullopt if the thread's system call has no timeout argument.
+std::optional<CallTimeout> timeout_of(const TracedThread& thread, Registers& r, Time now) {
+  const auto in_milliseconds = [&](int argument) {
+    const auto ms = static_cast<int>(r[argument]);
+    return CallTimeout{ms < 0 ? Time::max() : now + ms * 1ms, argument, ~0ULL};
+  };
+  const auto in_memory = [&](int argument, Time unit = Time(1)) {
+    const std::uint64_t address = r[argument];
+    return CallTimeout{address == 0 ? Time::max() : relative_deadline(thread, address, now, unit),
+                       argument};
+  };
+  const std::uint64_t call = thread.syscall;
+  if (call == SYS_poll) return in_milliseconds(2);
+  if (call == SYS_epoll_wait || call == SYS_epoll_pwait) return in_milliseconds(3);
+  if (call == SYS_ppoll || call == SYS_rt_sigtimedwait) return in_memory(2);
+  if (call == SYS_epoll_pwait2) return in_memory(3);
+  if (call == SYS_select) return in_memory(4, 1us);
+  if (call == SYS_pselect6) return in_memory(4);
+  if (call == SYS_futex) return CallTimeout{futex_deadline(thread, r, now), 3};
+  return std::nullopt;
+}
+
+/// Emulates the calls that read clocks, random numbers or properties of the machine, and returns
+/// the result. Returns nullopt for all other calls.
+std::optional<std::int64_t> emulate_query(TracedThread& thread, Registers& r, Time now) {
   TracedNode& node = thread.node;
   const pid_t tid = thread.tid;
-  Registers r = get_registers(tid);
-  if (std::exchange(thread.syscall, r.call()) != SYS_nanosleep) thread.idle_sleep = Time(0);
-  if (begin_file_call(thread, r)) return;
-  const Time now = clock_of(node);
-  const auto clock = [&](std::uint64_t id) {
-    return is_wall_clock(id) ? now + Time(node.page->wall_offset_ns) : now;
-  };
-  const auto after_ms = [&](std::uint64_t ms) { return now + static_cast<int>(ms) * 1ms; };
-  const auto after = [&](std::uint64_t address, Time unit = Time(1)) {
-    return sum(now, read_time(tid, address, unit));
-  };
-  const auto at = [&](std::uint64_t address, std::uint64_t id) {
-    const Time time = read_time(tid, address);
-    return time == Time::max() ? time : time - clock(id) + now;
-  };
-  const std::int64_t next_poll = std::exchange(thread.polls, 0) + 1;
-
-  Time end = Time::max();
-  unsigned long long* timeout = nullptr;  // the argument that limits the wait
-  std::uint64_t endless = 0;              // its value for no limit
   switch (thread.syscall) {
     case SYS_clock_gettime:
-      write_time(tid, r[1], clock(r[0]));
-      return complete_call(thread, r, 0);
+      write_time(tid, r[1], now + clock_offset(node, r[0]));
+      return 0;
     case SYS_gettimeofday:
-      write_time(tid, r[0], clock(CLOCK_REALTIME), 1us);
-      return complete_call(thread, r, 0);
+      write_time(tid, r[0], now + clock_offset(node, CLOCK_REALTIME), 1us);
+      return 0;
     case SYS_time: {
-      const std::int64_t seconds = clock(CLOCK_REALTIME) / 1s;
+      const std::int64_t seconds = (now + clock_offset(node, CLOCK_REALTIME)) / 1s;
       if (r[0] != 0) write_memory(tid, r[0], &seconds, sizeof seconds);
-      return complete_call(thread, r, seconds);
+      return seconds;
     }
-    case SYS_getrusage: {  // the real use of the processor differs from run to run
+    case SYS_getrusage: {  // real CPU usage differs from run to run
       const rusage none = {};
       write_memory(tid, r[1], &none, sizeof none);
-      return complete_call(thread, r, 0);
+      return 0;
     }
     case SYS_getrandom: {
       std::string bytes(std::min<std::size_t>(r[1], 1 << 20), '\0');
       for (char& byte : bytes) byte = static_cast<char>(node.random.next() >> 32);
       write_memory(tid, r[0], bytes.data(), bytes.size());
-      return complete_call(thread, r, static_cast<std::int64_t>(bytes.size()));
+      return std::ssize(bytes);
     }
-    case SYS_sched_getaffinity: {  // Go and Java start as many threads as there are processors
+    case SYS_sched_getaffinity: {  // Go and Java start one thread per processor
       const std::uint64_t two_processors = 3;
       write_memory(tid, r[2], &two_processors, sizeof two_processors);
-      return complete_call(thread, r, sizeof two_processors);
+      return std::int64_t{sizeof two_processors};
     }
+    default:
+      return std::nullopt;
+  }
+}
+
+}  // namespace
+
+/// Emulates the call, delays it, or passes it on to the kernel.
+void Tracer::begin_syscall(TracedThread& thread) {
+  TracedNode& node = thread.node;
+  Registers r = get_registers(thread.tid);
+  if (std::exchange(thread.syscall, r.call()) != SYS_nanosleep) thread.idle_sleep = Time(0);
+  if (begin_file_call(thread, r)) return;
+  const Time now = clock_of(node);
+  const std::int64_t next_poll = std::exchange(thread.polls, 0) + 1;
+  if (const auto result = emulate_query(thread, r, now)) return complete_call(thread, r, *result);
+  if (contains(syncing_calls, thread.syscall))
+    return park(thread, r, now + node.random.between(Time(0), max_sync));
+
+  switch (thread.syscall) {
     case SYS_sched_yield:
     case clock_call:
       thread.polls = next_poll;
@@ -239,7 +207,7 @@ void Tracer::begin_syscall(TracedThread& thread) {
       return hold(thread);
     case SYS_setsockopt:
       if (r[1] != SOL_SOCKET) return hold(thread);
-      socket_timeouts_[{file_of(thread, r[0]), r[2]}] = read_time(tid, r[3], 1us);
+      socket_timeouts_[{file_of(thread, r[0]), r[2]}] = read_time(thread.tid, r[3], 1us);
       return complete_call(thread, r, 0);
     case SYS_readv:
       node.random_pipe.fill(node.random);
@@ -253,9 +221,9 @@ void Tracer::begin_syscall(TracedThread& thread) {
       if (r[0] > STDERR_FILENO) break;
       ++node.prints;
       if (thread.syscall == SYS_writev || r[2] > PIPE_BUF) break;
-      return hold(thread);  // others may run before it, but nobody waits for its end
+      return hold(thread);  // a short print needs no second stop when it returns
     case SYS_timer_settime:
-      if (read_time(tid, r[2] + sizeof(timespec)) > Time(0))
+      if (read_time(thread.tid, r[2] + sizeof(timespec)) > Time(0))
         node.nondeterminism = "uses timer_create(2), whose timers run in real time";
       break;
     case SYS_setitimer:
@@ -264,87 +232,56 @@ void Tracer::begin_syscall(TracedThread& thread) {
     case SYS_timerfd_settime:
     case SYS_alarm:
       return set_alarm(thread, r);
-    case SYS_fsync:
-    case SYS_fdatasync:
-    case SYS_msync:
-    case SYS_sync:
-    case SYS_syncfs:
-      return park(thread, r, now + node.random.between(Time(0), max_sync));
     case SYS_nanosleep:
     case SYS_clock_nanosleep:
-      if (thread.syscall == SYS_nanosleep)
-        end = after(r[0]);
-      else
-        end = r[1] & TIMER_ABSTIME ? at(r[2], r[0]) : after(r[2]);
-      park(thread, r, end);
-      if (end >= now + min_idle_sleep) return;
-      if (end >= now + timer_slack) thread.idle_sleep = Time(0);
-      thread.idle_sleep = std::clamp(4 * thread.idle_sleep, min_idle_sleep, max_idle_sleep);
-      thread.short_sleep = std::exchange(thread.deadline, now + thread.idle_sleep);
-      return;
-    case SYS_poll:
-      timeout = &r[2];
-      endless = ~0ULL;
-      if (static_cast<int>(r[2]) >= 0) end = after_ms(r[2]);
-      break;
-    case SYS_epoll_wait:
-    case SYS_epoll_pwait:
-      timeout = &r[3];
-      endless = ~0ULL;
-      if (static_cast<int>(r[3]) >= 0) end = after_ms(r[3]);
-      break;
-    case SYS_ppoll:
-    case SYS_rt_sigtimedwait:
-      timeout = &r[2];
-      if (r[2] != 0) end = after(r[2]);
-      break;
-    case SYS_epoll_pwait2:
-      timeout = &r[3];
-      if (r[3] != 0) end = after(r[3]);
-      break;
-    case SYS_select:
-    case SYS_pselect6:
-      timeout = &r[4];
-      if (r[4] != 0) end = after(r[4], thread.syscall == SYS_select ? Time(1us) : Time(1));
-      break;
+      return emulate_sleep(thread, r, now);
     case SYS_futex: {
-      const auto operation = r[1] & FUTEX_CMD_MASK;
-      const bool inherits_priority =
-          operation == FUTEX_LOCK_PI || operation == FUTEX_LOCK_PI2 || operation == FUTEX_UNLOCK_PI;
-      if (r[3] != 0 && operation == FUTEX_WAIT) end = after(r[3]);
-      const bool has_deadline =
-          operation == FUTEX_WAIT_BITSET || (inherits_priority && operation != FUTEX_UNLOCK_PI);
-      if (r[3] != 0 && has_deadline) {
-        const bool wall = r[1] & FUTEX_CLOCK_REALTIME || operation == FUTEX_LOCK_PI;
-        end = at(r[3], wall ? CLOCK_REALTIME : CLOCK_MONOTONIC);
-      }
-      if (r[1] & FUTEX_PRIVATE_FLAG && !inherits_priority) return emulate_futex(thread, r, end);
+      const Time end = futex_deadline(thread, r, now);
+      if (r[1] & FUTEX_PRIVATE_FLAG && !inherits_priority(r[1] & FUTEX_CMD_MASK))
+        return emulate_futex(thread, r, end);
       if (end <= now) return complete_call(thread, r, -ETIMEDOUT);
-      timeout = &r[3];
       break;
     }
     default:
       break;
   }
+  pass_to_kernel(thread, r, now, next_poll);
+}
+
+void Tracer::emulate_sleep(TracedThread& thread, Registers& r, Time now) {
+  const bool has_clock = thread.syscall == SYS_clock_nanosleep;
+  const Time end = has_clock && r[1] & TIMER_ABSTIME
+                       ? absolute_deadline(thread, r[2], r[0])
+                       : relative_deadline(thread, has_clock ? r[2] : r[0], now);
+  park(thread, r, end);
+  if (end >= now + min_idle_sleep) return;
+  // Stretch a short sleep; see end_short_sleeps().
+  if (end >= now + timer_slack) thread.idle_sleep = Time(0);
+  thread.idle_sleep = std::clamp(4 * thread.idle_sleep, min_idle_sleep, max_idle_sleep);
+  thread.short_sleep = std::exchange(thread.deadline, now + thread.idle_sleep);
+}
+
+/// Lets the kernel run the call. The kernel would measure a timeout in real time, so this removes
+/// it, and run_thread() interrupts the call at its virtual deadline.
+void Tracer::pass_to_kernel(TracedThread& thread, Registers& r, Time now, std::int64_t next_poll) {
+  std::optional<CallTimeout> timeout = timeout_of(thread, r, now);
   const bool sends = contains(sending_calls, thread.syscall);
   if (!socket_timeouts_.empty() && (sends || contains(receiving_calls, thread.syscall))) {
     const auto limit =
         socket_timeouts_.find({file_of(thread, r[0]), sends ? SO_SNDTIMEO : SO_RCVTIMEO});
-    if (limit != socket_timeouts_.end() && limit->second > Time(0)) {
-      end = now + limit->second;
-      timeout = &r[0];  // stays the same
-      endless = r[0];
-    }
+    if (limit != socket_timeouts_.end() && limit->second > Time(0))
+      timeout = CallTimeout{now + limit->second, 0, r[0]};  // no argument changes
   }
-  if (timeout && end <= now) thread.polls = next_poll;
-  // Endless waits, too: in a traced thread even ignored signals interrupt them, and end_syscall()
-  // then repeats them.
-  if (timeout && end > now && (end < Time::max() || thread.syscall != SYS_futex)) {
+  if (timeout && timeout->end <= now) {
+    thread.polls = next_poll;
+  } else if (timeout && (timeout->end < Time::max() || thread.syscall != SYS_futex)) {
+    // This includes infinite waits: even ignored signals interrupt a traced thread, and
+    // end_syscall() must then restart the call.
     thread.registers = r;
     thread.rewritten = true;
-    thread.deadline = std::min(late(node, end), thread.interrupted_deadline);
-    *timeout = endless;
-    set_registers(tid, r);
+    thread.deadline = std::min(late(thread.node, timeout->end), thread.interrupted_deadline);
+    r[timeout->argument] = timeout->infinite;
+    set_registers(thread.tid, r);
   }
   thread.interrupted_deadline = Time::max();
   resume(thread, Until::end_of_syscall);
@@ -354,7 +291,8 @@ void Tracer::end_syscall(TracedThread& thread) {
   if (std::exchange(thread.rewritten, false)) {
     Registers& r = thread.registers;
     auto result = static_cast<std::int64_t>(get_registers(thread.tid).result());
-    const bool interrupted = result == -EINTR || (result <= -512 && result >= -516);
+    const bool interrupted =
+        result == -EINTR || (first_restart_code <= result && result <= last_restart_code);
     if (interrupted && thread.timed_out) {
       result = thread.syscall == SYS_futex               ? -ETIMEDOUT
                : contains(polling_calls, thread.syscall) ? 0
@@ -480,6 +418,20 @@ void Tracer::offer_input(TracedNode& node) {
     if (thread->state == ThreadState::parked && thread->syscall == SYS_read) return hold(*thread);
 }
 
+SignalSets::SignalSets(pid_t tid) {
+  std::ifstream status(fmt::format("/proc/{}/status", tid));
+  for (std::string line; std::getline(status, line);) {
+    const auto set = [&](const char* name, std::uint64_t& signals) {
+      if (line.starts_with(name)) signals = std::stoull(line.substr(8), nullptr, 16);
+    };
+    set("SigPnd:\t", pending);
+    set("ShdPnd:\t", shared);
+    set("SigBlk:\t", blocked);
+    set("SigIgn:\t", ignored);
+    set("SigCgt:\t", caught);
+  }
+}
+
 std::uint64_t SignalSets::effective() const {
   std::uint64_t without_effect = 0;
   for (const int signal : {SIGCHLD, SIGURG, SIGWINCH, SIGCONT})
@@ -517,7 +469,7 @@ void Tracer::set_alarm(TracedThread& thread, Registers& r) {
       std::ifstream info(fmt::format("/proc/{}/fdinfo/{}", thread.pid, id.second));
       for (std::string word; info >> word;)
         if (word == "clockid:") info >> clock;
-      deadline = is_wall_clock(clock) ? first - Time(node.page->wall_offset_ns) : first;
+      deadline = first - clock_offset(node, clock);
     }
   }
   if (first > Time(0)) alarms_[id] = {&node, deadline, interval};

@@ -1,22 +1,10 @@
 #include "tests/eddy/cluster/traced/tracer.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <signal.h>
-#include <sys/ptrace.h>
 #include <sys/shm.h>
 #include <sys/time.h>
-#include <sys/uio.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include <algorithm>
-#include <cerrno>
 #include <ctime>
-#include <fstream>
-
-#include "tests/eddy/cluster/event_loop.hpp"
-#include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
 namespace {
@@ -518,44 +506,6 @@ void Tracer::forget(TracedThread& thread) {
   early_stops_.erase(thread.tid);
   threads_.erase(thread.tid);
   std::erase_if(thread.node.threads, [&](const auto& each) { return each.get() == &thread; });
-}
-
-bool read_memory(pid_t tid, std::uint64_t address, void* data, std::size_t size) {
-  const iovec here = {data, size};
-  const iovec there = {reinterpret_cast<void*>(address), size};
-  return process_vm_readv(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
-}
-
-bool write_memory(pid_t tid, std::uint64_t address, const void* data, std::size_t size) {
-  const iovec here = {const_cast<void*>(data), size};
-  const iovec there = {reinterpret_cast<void*>(address), size};
-  return process_vm_writev(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
-}
-
-Registers get_registers(pid_t tid) {
-  Registers registers = {};
-  const iovec data = {&registers, sizeof registers};
-  ptrace(PTRACE_GETREGSET, tid, NT_PRSTATUS, &data);
-  return registers;
-}
-
-void set_registers(pid_t tid, const Registers& registers) {
-  const iovec data = {const_cast<Registers*>(&registers), sizeof registers};
-  ptrace(PTRACE_SETREGSET, tid, NT_PRSTATUS, &data);
-}
-
-SignalSets::SignalSets(pid_t tid) {
-  std::ifstream status(fmt::format("/proc/{}/status", tid));
-  for (std::string line; std::getline(status, line);) {
-    const auto set = [&](const char* name, std::uint64_t& signals) {
-      if (line.starts_with(name)) signals = std::stoull(line.substr(8), nullptr, 16);
-    };
-    set("SigPnd:\t", pending);
-    set("ShdPnd:\t", shared);
-    set("SigBlk:\t", blocked);
-    set("SigIgn:\t", ignored);
-    set("SigCgt:\t", caught);
-  }
 }
 
 }  // namespace eddy

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/process_host.hpp"
 #include "tests/eddy/cluster/traced/disk.hpp"
 #include "tests/eddy/cluster/traced/processor.hpp"
@@ -213,6 +213,8 @@ class Tracer : public TracedLoop {
   // syscalls.cpp
   void begin_syscall(TracedThread& thread);
   void end_syscall(TracedThread& thread);
+  void pass_to_kernel(TracedThread& thread, Registers& registers, Time now, std::int64_t next_poll);
+  void emulate_sleep(TracedThread& thread, Registers& registers, Time now);
   void complete_call(TracedThread& thread, Registers& registers, std::int64_t result);
   void emulate_futex(TracedThread& thread, Registers& registers, Time end);
   void set_alarm(TracedThread& thread, Registers& registers);
@@ -248,12 +250,6 @@ class Tracer : public TracedLoop {
   Time cpu_at_last_check_{0};
 };
 
-// Memory and registers of a stopped thread.
-bool read_memory(pid_t tid, std::uint64_t address, void* data, std::size_t size);
-bool write_memory(pid_t tid, std::uint64_t address, const void* data, std::size_t size);
-Registers get_registers(pid_t tid);
-void set_registers(pid_t tid, const Registers& registers);
-
 inline std::string fd_path(const TracedThread& thread, std::uint64_t fd) {
   return "/proc/" + std::to_string(thread.tid) + "/fd/" + std::to_string(fd);
 }
@@ -272,10 +268,6 @@ const Syscalls file_changing_calls = {SYS_pwrite64,  SYS_pwritev,        SYS_pwr
 const Syscalls truncating_calls = {SYS_truncate, SYS_creat, SYS_openat2};
 /// What a program has written is on the disk when these end.
 const Syscalls syncing_calls = {SYS_fsync, SYS_fdatasync, SYS_msync, SYS_sync, SYS_syncfs};
-
-/// Makes the system calls that matter stop the calling thread. It must be traced by then. Those
-/// that concern a Disk do so only if `has_disk`.
-void install_syscall_filter(bool has_disk);
 
 /// Sets of signals, as in /proc/PID/status: bit 0 is signal 1.
 struct SignalSets {
