@@ -161,8 +161,7 @@ class Network {
   std::map<std::string, Receiver> receivers_;
   std::set<LinkFaults::Link> stalled_links_;
   std::vector<Envelope> stalled_;
-  std::map<LinkFaults::Link, std::vector<Envelope>>
-      awaiting_request_;  ///< see Hold::awaits_request
+  std::map<LinkFaults::Link, std::vector<Envelope>> awaiting_request_;  ///< see Holdback
   std::uint64_t next_message_id_ = 0;
   std::uint64_t next_arrival_ = 0;
 };

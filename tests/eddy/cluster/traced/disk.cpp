@@ -24,7 +24,7 @@ using Sectors = std::map<off_t, std::string>;
 }
 
 /// Discards the bytes from `size` on.
-void cut_sectors(Sectors& sectors, off_t size) {
+void truncate_sectors(Sectors& sectors, off_t size) {
   sectors.erase(sectors.lower_bound(size), sectors.end());
   const auto last = sectors.find(size - size % sector_bytes);
   if (last == sectors.end()) return;
@@ -34,7 +34,7 @@ void cut_sectors(Sectors& sectors, off_t size) {
 
 }  // namespace
 
-/// Stays open, or another file might get its inode's number once it is deleted.
+/// The file stays open, so that its inode number is not reused after it is deleted.
 struct Disk::File {
   explicit File(const fs::path& first_path)
       : path(first_path), fd(open(path.c_str(), O_RDONLY | O_CLOEXEC)) {
@@ -68,7 +68,7 @@ struct Disk::File {
 
   void truncate() {
     synced_size = std::min(synced_size, status().st_size);
-    cut_sectors(synced, synced_size);
+    truncate_sectors(synced, synced_size);
   }
 
   void sync(off_t begin, off_t end) {
@@ -87,12 +87,12 @@ struct Disk::File {
     for (const auto& [begin, end] : std::exchange(written, {})) sync(begin, end);
   }
 
-  /// Syncs a random first part of the changes: overwritten sectors, then appended bytes. Returns
-  /// whether any are left.
-  bool sync_first_part(Random& random) {
+  /// Syncs a random prefix of the unsynced changes: overwritten sectors, then appended bytes.
+  /// Returns whether any remain.
+  bool sync_random_prefix(Random& random) {
     truncate();
     Sectors current = read(0, synced_size);
-    cut_sectors(current, synced_size);
+    truncate_sectors(current, synced_size);
     Sectors overwritten;
     std::set_symmetric_difference(current.begin(), current.end(), synced.begin(), synced.end(),
                                   std::inserter(overwritten, overwritten.end()));
@@ -163,7 +163,7 @@ void Disk::sync(const fs::path& file, std::optional<Range> range) {
     record_write(file);  // writes elsewhere are not recorded
   if (const auto found = find_file(file))
     range ? found->sync(range->first, range->second) : found->sync();
-  std::erase_if(files_, [](const auto& entry) {  // deleted for good
+  std::erase_if(files_, [](const auto& entry) {  // files that no name can reach any more
     return entry.second.use_count() == 1 && entry.second->had_name &&
            entry.second->status().st_nlink == 0;
   });
@@ -199,8 +199,8 @@ std::vector<std::string> Disk::lose_unsynced(Random& random) {
     } else if (!first_names.emplace(file, name).second) {
       fs::create_hard_link(restored.path() / first_names[file], path);
     } else {
-      if (file->status().st_nlink > names_inside[file]) file->sync();  // it lives elsewhere
-      const bool loses_data = file->sync_first_part(random);
+      if (file->status().st_nlink > names_inside[file]) file->sync();  // it has a link outside
+      const bool loses_data = file->sync_random_prefix(random);
       if (loses_data) changed.insert(name);
       const std::string original = "/proc/self/fd/" + std::to_string(file->fd);
       if (!loses_data &&

@@ -14,7 +14,7 @@
 namespace eddy {
 
 /// Models what a power failure leaves of a directory:
-/// - each file keeps its synced contents, and a random first part of the changes since;
+/// - each file keeps its synced contents, and a random prefix of the later changes;
 /// - the tree of names is the current one, or the one at the last sync of anything in it. A journal
 ///   such as that of ext4 or XFS commits these changes in order;
 /// - a truncated file keeps its new length.
@@ -23,7 +23,7 @@ namespace eddy {
 /// std::filesystem::filesystem_error if they cannot read the directory.
 class Disk {
  public:
-  using Range = std::pair<off_t, off_t>;  ///< of offsets, without the second
+  using Range = std::pair<off_t, off_t>;  ///< half-open range of offsets
 
   /// `directory` is a TemporaryDirectory's path.
   explicit Disk(std::filesystem::path directory) : directory_(std::move(directory)) {}
@@ -31,7 +31,7 @@ class Disk {
   /// sync() reads only the ranges that were recorded here, and what was appended to the file. After
   /// a call without a range, as for a mapping, it always reads everything but the holes.
   void record_write(const std::filesystem::path& file, std::optional<Range> range = {});
-  /// To be called when a file may have become shorter.
+  /// Call when a file may have become shorter.
   void truncate();
   /// fsync() of a file or a directory. With a range: msync(), or a write with O_SYNC.
   void sync(const std::filesystem::path& file, std::optional<Range> range = {});

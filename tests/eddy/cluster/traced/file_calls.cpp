@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 /// After this many calls that took no time, a thread may be polling a file, and others may run.
 constexpr int max_file_calls = 10'000;
 
-/// The descriptor of the file that a call may change, if any.
+/// Returns the descriptor of the file that a call may change, if any.
 std::optional<std::uint64_t> changed_fd(std::uint64_t call, Registers& r) {
   if (call == SYS_mmap) return r[4];
   if (call == SYS_splice || call == SYS_copy_file_range) return r[2];
@@ -24,7 +24,7 @@ std::optional<std::uint64_t> changed_fd(std::uint64_t call, Registers& r) {
   return std::nullopt;
 }
 
-/// To be called at the end of a call that may have changed a file in the node's directory.
+/// Called when a call returns that may have changed a file in the node's directory.
 void record_change(TracedThread& thread, Disk& disk) {
   Registers& r = thread.registers;
   const std::uint64_t call = thread.syscall;
@@ -101,7 +101,7 @@ bool Tracer::begin_file_call(TracedThread& thread, Registers& r) {
   // These calls take no time and no random number: how many a program needs depends on the machine
   // (/proc/self/mountinfo) and on earlier runs (Python's __pycache__).
   thread.polls = node.page->polls = 0;
-  ++thread.file_calls < max_file_calls ? let_run(thread) : hold(thread, max_file_calls * 1us);
+  ++thread.file_calls < max_file_calls ? let_run(thread) : make_ready(thread, max_file_calls * 1us);
   return true;
 }
 
@@ -115,7 +115,7 @@ void Tracer::update_disk(TracedThread& thread) {
     if (syncs_one) disk.sync(fd_path(thread, r[0]));
     if (syncs_all) disk.sync_all();
     thread.node.syncs_names |= syncs_all || (syncs_one && fs::is_directory(fd_path(thread, r[0])));
-    if (call == SYS_msync && r[2] & MS_SYNC && r[0] % getpagesize() == 0)  // or it is invalid
+    if (call == SYS_msync && r[2] & MS_SYNC && r[0] % getpagesize() == 0)  // otherwise EINVAL
       sync_mappings(thread, disk, static_cast<off_t>(r[0]), static_cast<off_t>(r[1]));
     if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call)) disk.truncate();
   });

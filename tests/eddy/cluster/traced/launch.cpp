@@ -1,5 +1,5 @@
-// How a node's process starts, and what is changed in a program so that it sees virtual time and
-// the same memory in each run.
+// Starts a node's process, and patches its program so that it sees virtual time and the same memory
+// in each run.
 
 #include <fmt/format.h>
 #include <limits.h>
@@ -34,12 +34,11 @@ namespace {
 constexpr std::size_t code_offset = 64;
 static_assert(sizeof(ClockPage) <= code_offset);
 
-/// A real process needs some time to start. Until then its input waits.
+/// A real process takes some time to start. Its input is buffered until then.
 constexpr Time max_start = 50ms;
 
-/// clock_gettime() for the page at which nodes find their clock. After many clock reads it calls
-/// the tracer, so that other threads can run. Only this function is copied to the page, so it must
-/// not need anything else.
+/// The clock_gettime() of nodes. After many reads it calls the tracer, so that other threads can
+/// run. Its code is copied to the clock page, so it must not refer to any other code or data.
 __attribute__((section("eddy_clock"), used, no_sanitize("address", "undefined")))  // NOLINT
 int read_clock(clockid_t clock, timespec* time) {
   auto& page = *reinterpret_cast<ClockPage*>(page_address);
@@ -56,7 +55,7 @@ std::string memory_path(pid_t tid) {
   return fmt::format("/proc/{}/mem", tid);
 }
 
-/// Also changes memory that the program itself cannot write to.
+/// Writes to the thread's memory, even if it is read-only.
 void patch(pid_t tid, std::uint64_t address, std::string_view code) {
   const int memory = open(memory_path(tid).c_str(), O_RDWR | O_CLOEXEC);
   const ssize_t written = pwrite(memory, code.data(), code.size(), static_cast<off_t>(address));
@@ -64,8 +63,8 @@ void patch(pid_t tid, std::uint64_t address, std::string_view code) {
   if (written != static_cast<ssize_t>(code.size())) throw_errno("patching a program");
 }
 
-/// Where the vDSO has this function, from its beginning; 0 if it has none. The kernel maps the same
-/// vDSO into each process.
+/// Returns the offset of a function in the vDSO, or 0 if it is missing. The kernel maps the same
+/// vDSO into every process.
 std::uint64_t offset_in_vdso(std::string_view name) {
   const char* const image = reinterpret_cast<const char*>(getauxval(AT_SYSINFO_EHDR));
   const auto* const header = reinterpret_cast<const Elf64_Ehdr*>(image);
@@ -87,8 +86,8 @@ std::uint64_t offset_in_vdso(std::string_view name) {
   return 0;
 }
 
-/// Makes one system call in a thread that is stopped at the end of another one. `instruction` is
-/// the address of one that makes system calls.
+/// Runs a system call in a thread that is stopped at the end of another one. `instruction` is the
+/// address of a syscall instruction.
 std::int64_t inject_syscall(pid_t tid, std::uint64_t instruction, std::uint64_t number,
                             std::uint64_t a, std::uint64_t b, std::uint64_t c) {
   const Registers before = get_registers(tid);
@@ -98,7 +97,7 @@ std::int64_t inject_syscall(pid_t tid, std::uint64_t instruction, std::uint64_t 
   r[1] = b;
   r[2] = c;
   set_registers(tid, r);
-  for (int stop = 0; stop < 2; ++stop) {  // when it begins, and when it ends
+  for (int stop = 0; stop < 2; ++stop) {  // on entry and on exit
     ptrace(PTRACE_SYSCALL, tid, 0, 0);
     wait_for(tid, __WALL);
   }
@@ -158,8 +157,8 @@ void stop_cycle_counter(pid_t tid) {
   }
 }
 
-/// Like fork(), but the child has namespaces of its own for process ids, so that it has the same id
-/// in each run, and for mounts.
+/// Like fork(), but the child gets its own mount and PID namespaces, so its id is the same in each
+/// run.
 pid_t fork_into_namespaces() {
   const std::string user = fmt::format("{0} {0} 1", geteuid());
   const std::string group = fmt::format("{0} {0} 1", getegid());
@@ -178,8 +177,8 @@ pid_t fork_into_namespaces() {
   return pid;
 }
 
-/// Mounts the files that differ from run to run, /proc and random numbers, for this process and its
-/// children. Returns whether the system permits that.
+/// Gives this process and its children private versions of the files that differ from run to run:
+/// /proc and the random devices. Returns false if the system does not permit that.
 bool mount_private_files(const RandomPipe& random) {
   if (mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) return false;
   // Without this file, Abseil (in V8) times the real cycle counter, for a varying duration.
@@ -190,9 +189,9 @@ bool mount_private_files(const RandomPipe& random) {
          mount(random.path.c_str(), "/dev/urandom", nullptr, MS_BIND, nullptr) == 0;
 }
 
-/// Leaves only the variables that programs need to start, so that the same seed gives the same run
-/// in another shell. Go programs get an environment of fixed size: even the length of $PATH affects
-/// the timing of their garbage collection.
+/// Keeps only the variables that programs need to start, so that a seed gives the same run in any
+/// shell. Go programs get an environment of fixed size: even the length of $PATH affects the timing
+/// of their garbage collection.
 void clean_environment(const std::string& program, const std::string& directory) {
   // The JVM and .NET would create files in /tmp that are named after the process id, which nodes in
   // parallel tests share.
@@ -217,7 +216,8 @@ void clean_environment(const std::string& program, const std::string& directory)
   for (std::string& variable : kept) putenv(strdup(variable.c_str()));
 }
 
-/// Like fork(). Nodes get different ids, as some programs name files after theirs.
+/// Like fork(), but the child gets this id. Nodes need distinct ids, because some programs name
+/// files after theirs.
 pid_t fork_with_id(pid_t id) {
   clone_args arguments = {};
   arguments.exit_signal = SIGCHLD;
@@ -312,7 +312,7 @@ void install_syscall_filter(bool has_disk) {
 std::string why_not_traced(const std::string& bin) {
   struct stat file = {};
   if (stat(bin.c_str(), &file) == 0 && (file.st_mode & (S_ISUID | S_ISGID)) != 0)
-    return "it is setuid or setgid, and would run without these rights; leave out --simulate";
+    return "it is setuid or setgid, and would lose its privileges; leave out --simulate";
   if (access(memory_path(getpid()).c_str(), R_OK) != 0)
     return "there is no /proc here: mount it (mount -t proc proc /proc), or leave out --simulate";
   static const bool is_permitted = [] {
@@ -322,7 +322,7 @@ std::string why_not_traced(const std::string& bin) {
            read_memory(child.pid(), reinterpret_cast<std::uint64_t>(&byte), &byte, sizeof byte);
   }();
   if (is_permitted) return "";
-  return "this system does not permit ptrace(2): permit it (in Docker: --cap-add=SYS_PTRACE; "
+  return "this system does not permit ptrace(2): enable it (in Docker: --cap-add=SYS_PTRACE; "
          "elsewhere: sysctl kernel.yama.ptrace_scope=1), or leave out --simulate";
 }
 
@@ -335,7 +335,7 @@ std::string why_not_repeatable() {
   }();
   if (is_repeatable) return "";
   return "a seed may not repeat this run: nodes see the system's process ids, addresses and random "
-         "numbers, as it refuses namespaces, mounts or personality(2)";
+         "numbers, because it refuses namespaces, mounts or personality(2)";
 }
 
 RandomPipe::RandomPipe() {
@@ -364,7 +364,7 @@ pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
   node.time_slice = 1s;
   if (has_in_first_bytes(program, 1 << 20, "_ZNSt13random_device"))  // among its imported symbols
     node.nondeterminism =
-        "uses std::random_device, which asks the processor unless given \"/dev/urandom\"";
+        "uses std::random_device, which reads the hardware generator unless given \"/dev/urandom\"";
 
   const Pipe attached = make_pipe();
   const auto number = std::find(nodes_.begin(), nodes_.end(), &node) - nodes_.begin();
@@ -398,12 +398,12 @@ pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
   add_thread(node, node.pid, node.pid);
   node.threads.back()->has_started = true;
   if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
-  settle();  // or nodes that start together would race
+  settle();  // otherwise nodes that start together would race
   close(attached.write_end);
   return node.pid;
 }
 
-/// Called when the thread has become another program, which has not run yet.
+/// Called after execve(), before the new program runs.
 void Tracer::prepare_program(TracedThread& thread) {
   const pid_t tid = thread.tid;
   thread.node.has_program = true;

@@ -1,7 +1,7 @@
 #pragma once
 
-// What differs between the processors on which programs run in virtual time: the registers at a
-// system call, the calls that a processor lacks, and a few of its instructions.
+// Low-level access to traced threads, and what differs between x86-64 and 64-bit ARM: registers,
+// missing system calls, and a few instructions.
 
 #include <elf.h>
 #include <sys/ptrace.h>
@@ -17,7 +17,7 @@
 namespace eddy {
 
 constexpr int no_call = 60'000;  ///< a number that no system call has
-/// By this one the clock's code tells the tracer that its thread reads it again and again.
+/// With this call, the clock's code tells the tracer that a thread is spinning on the clock.
 constexpr int clock_call = no_call + 9;
 
 template <class T>
@@ -27,7 +27,7 @@ std::string bytes_of(const T& value) {
 
 #ifdef __x86_64__
 
-/// Where nodes find their clock. No program uses this address.
+/// The address of the ClockPage in a node. No program uses it.
 constexpr std::uint64_t page_address = 0x7e0000000000;
 
 /// The registers of a stopped thread. [0] to [5] are the arguments of its system call.
@@ -39,12 +39,12 @@ struct Registers : user_regs_struct {
   auto& result() { return rax; }
   std::uint64_t call() const { return orig_rax; }
   std::uint64_t stack() const { return rsp; }
-  /// To make this call. `instruction` is the address of one that makes calls.
+  /// Sets up a system call. `instruction` is the address of a syscall instruction.
   void begin_call(std::uint64_t instruction, std::uint64_t number) {
     rip = instruction;
     rax = number;
   }
-  /// The kernel then skips the call that the thread has begun.
+  /// Makes the kernel skip the call that the thread has entered.
   void skip_call(pid_t /*tid*/) { orig_rax = ~0ULL; }
 };
 
@@ -55,7 +55,7 @@ struct Registers : user_regs_struct {
 
 const std::string vdso_prefix = "__vdso_";
 
-/// A function that makes a system call; the instruction that does is at `call_offset`.
+/// Returns the code of a function that makes a system call, with the instruction at `call_offset`.
 inline std::string function_that_calls(std::uint32_t number) {
   return "\xb8" + bytes_of(number) + "\x0f\x05\xc3";  // mov $number, %eax; syscall; ret
 }
@@ -65,8 +65,8 @@ inline std::string jump_to(std::uint64_t address) {
   return "\x48\xb8" + bytes_of(address) + "\xff\xe0";  // movabs $address, %rax; jmp *%rax
 }
 
-/// How Go's cputicks() reads the cycle counter, and what returns 0 instead:
-/// xor %eax, %eax; cltd; nop ...
+/// The code with which Go's cputicks() reads the cycle counter, and replacements that return 0 (xor
+/// %eax, %eax; cltd; nop ...).
 const std::vector<std::pair<std::string, std::string>> cycle_counters = {
     {"\x0f\x01\xf9\x48\xc1\xe2\x20", "\x31\xc0\x99\x90\x90\x90\x90"},           // rdtscp; shl
     {"\x0f\xae\xf0\x0f\xae\xe8\x0f\x31", "\x31\xc0\x99\x90\x90\x90\x90\x90"}};  // fences; rdtsc
@@ -117,7 +117,7 @@ inline std::string jump_to(std::uint64_t address) {
   return bytes_of(code) + bytes_of(address);
 }
 
-const std::vector<std::pair<std::string, std::string>> cycle_counters;  // Go takes the clock
+const std::vector<std::pair<std::string, std::string>> cycle_counters;  // Go uses the clock
 
 #endif
 

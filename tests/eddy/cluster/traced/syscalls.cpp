@@ -1,4 +1,4 @@
-// What happens when a thread of a node makes a system call.
+// Emulates the system calls of traced threads that involve time, waiting or randomness.
 
 #include <fmt/format.h>
 #include <limits.h>
@@ -55,7 +55,7 @@ void write_time(pid_t tid, std::uint64_t address, Time time, Time unit = Time(1)
   if (address != 0) write_memory(tid, address, parts, sizeof parts);
 }
 
-/// Sets the kernel's timer, and waits until it has gone off. Returns false if the process has
+/// Sets the kernel's timerfd, and waits until it has expired. Returns false if the process has
 /// closed the file.
 bool set_timer_file(std::pair<pid_t, int> id, Time time) {
   const auto process = static_cast<int>(syscall(SYS_pidfd_open, id.first, 0));
@@ -68,7 +68,7 @@ bool set_timer_file(std::pair<pid_t, int> id, Time time) {
   return is_timer;
 }
 
-Time sum(Time a, Time b) {
+Time saturating_add(Time a, Time b) {
   return b > Time::max() - a ? Time::max() : a + b;
 }
 
@@ -81,7 +81,7 @@ Time clock_offset(const TracedNode& node, std::uint64_t id) {
 /// Reads a duration from the thread's memory, and returns when it ends.
 Time relative_deadline(const TracedThread& thread, std::uint64_t address, Time now,
                        Time unit = Time(1)) {
-  return sum(now, read_time(thread.tid, address, unit));
+  return saturating_add(now, read_time(thread.tid, address, unit));
 }
 
 /// Reads a time on the clock `id` from the thread's memory, and converts it to monotonic time.
@@ -193,20 +193,20 @@ void Tracer::begin_syscall(TracedThread& thread) {
       return run_to_exit(thread);
     case SYS_getpid:  // Ruby makes no other call while it busy-waits for a mutex
       thread.polls = std::min<std::int64_t>(next_poll, 250);  // others call it while they work
-      return hold(thread);
+      return make_ready(thread);
     case SYS_fcntl:
       if (r[1] == F_SETLKW || r[1] == F_OFD_SETLKW) break;
       [[fallthrough]];
     case SYS_ioctl:
-      if (r[0] != STDIN_FILENO) return hold(thread);
+      if (r[0] != STDIN_FILENO) return make_ready(thread);
       [[fallthrough]];
     case SYS_close:
     case SYS_dup2:
     case SYS_dup3:
       if (node.has_program) node.other_inputs.insert(thread.pid);
-      return hold(thread);
+      return make_ready(thread);
     case SYS_setsockopt:
-      if (r[1] != SOL_SOCKET) return hold(thread);
+      if (r[1] != SOL_SOCKET) return make_ready(thread);
       socket_timeouts_[{file_of(thread, r[0]), r[2]}] = read_time(thread.tid, r[3], 1us);
       return complete_call(thread, r, 0);
     case SYS_readv:
@@ -215,13 +215,13 @@ void Tracer::begin_syscall(TracedThread& thread) {
     case SYS_read:
       if (r[0] > STDERR_FILENO) node.random_pipe.fill(node.random);
       if (r[0] != STDIN_FILENO || node.other_inputs.contains(thread.pid)) break;
-      return node.host.has_read_all() ? set_state(thread, ThreadState::parked) : hold(thread);
+      return node.host.has_read_all() ? set_state(thread, ThreadState::parked) : make_ready(thread);
     case SYS_write:
     case SYS_writev:
       if (r[0] > STDERR_FILENO) break;
       ++node.prints;
       if (thread.syscall == SYS_writev || r[2] > PIPE_BUF) break;
-      return hold(thread);  // a short print needs no second stop when it returns
+      return make_ready(thread);  // a short print needs no second stop when it returns
     case SYS_timer_settime:
       if (read_time(thread.tid, r[2] + sizeof(timespec)) > Time(0))
         node.nondeterminism = "uses timer_create(2), whose timers run in real time";
@@ -279,7 +279,7 @@ void Tracer::pass_to_kernel(TracedThread& thread, Registers& r, Time now, std::i
     // end_syscall() must then restart the call.
     thread.registers = r;
     thread.rewritten = true;
-    thread.deadline = std::min(late(thread.node, timeout->end), thread.interrupted_deadline);
+    thread.deadline = std::min(add_jitter(thread.node, timeout->end), thread.interrupted_deadline);
     r[timeout->argument] = timeout->infinite;
     set_registers(thread.tid, r);
   }
@@ -309,7 +309,7 @@ void Tracer::end_syscall(TracedThread& thread) {
     r.result() = static_cast<std::uint64_t>(result);
     set_registers(thread.tid, r);
   }
-  if (thread.syscall == SYS_timerfd_create)  // the program has closed an earlier one
+  if (thread.syscall == SYS_timerfd_create)  // the descriptor may be reused
     alarms_.erase({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
   update_disk(thread);
   thread.deadline = Time::max();
@@ -318,25 +318,26 @@ void Tracer::end_syscall(TracedThread& thread) {
     find_killed(thread.node);
     interrupt_parked(thread.node);
   }
-  hold(thread);
+  make_ready(thread);
 }
 
-/// Ends the system call with this result, without the kernel.
+/// Completes the system call with this result, bypassing the kernel.
 void Tracer::complete_call(TracedThread& thread, Registers& r, std::int64_t result) {
   r.skip_call(thread.tid);
   r.result() = static_cast<std::uint64_t>(result);
   set_registers(thread.tid, r);
-  hold(thread);
+  make_ready(thread);
 }
 
-/// When a wait that should end at that time really does.
-Time Tracer::late(TracedNode& node, Time end) {
-  return sum(end, lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
+/// Returns when a wait with this deadline really ends.
+Time Tracer::add_jitter(TracedNode& node, Time end) {
+  return saturating_add(end,
+                        lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
 }
 
 void Tracer::park(TracedThread& thread, const Registers& registers, Time end) {
   thread.registers = registers;
-  thread.deadline = late(thread.node, end);
+  thread.deadline = add_jitter(thread.node, end);
   set_state(thread, ThreadState::parked);
 }
 
@@ -408,14 +409,15 @@ void Tracer::interrupt_parked(TracedNode& node) {
 void Tracer::offer_input(TracedNode& node) {
   wake_soon(node);
   end_short_sleeps(node);
-  for (const auto& thread : node.threads) {  // that poll or busy-wait for input
+  for (const auto& thread : node.threads) {  // some may poll or busy-wait for input
     thread->backoff = Time(0);
     if (thread->state == ThreadState::ready &&
         (std::exchange(thread->polls, 0) > 0 || thread->was_preempted))
-      hold(*thread);
+      make_ready(*thread);
   }
   for (const auto& thread : node.threads)
-    if (thread->state == ThreadState::parked && thread->syscall == SYS_read) return hold(*thread);
+    if (thread->state == ThreadState::parked && thread->syscall == SYS_read)
+      return make_ready(*thread);
 }
 
 SignalSets::SignalSets(pid_t tid) {
@@ -439,7 +441,8 @@ std::uint64_t SignalSets::effective() const {
   return (pending | shared) & ~blocked & ~ignored & (caught | ~without_effect);
 }
 
-/// timerfd_settime, setitimer and alarm. The kernel's own timer stays off until it is due.
+/// Emulates timerfd_settime, setitimer and alarm. The kernel's timer stays off until the alarm is
+/// due.
 void Tracer::set_alarm(TracedThread& thread, Registers& r) {
   TracedNode& node = thread.node;
   const bool is_file = thread.syscall == SYS_timerfd_settime;
@@ -463,7 +466,7 @@ void Tracer::set_alarm(TracedThread& thread, Registers& r) {
   if (old_setting != 0) write_time(thread.tid, old_setting + 16, left, unit);
   Time deadline = now + first;
   if (is_file) {
-    set_timer_file(id, Time(0));  // an earlier end may be unread
+    set_timer_file(id, Time(0));  // clears an unread expiration
     if (r[1] & TFD_TIMER_ABSTIME) {
       std::uint64_t clock = CLOCK_MONOTONIC;
       std::ifstream info(fmt::format("/proc/{}/fdinfo/{}", thread.pid, id.second));

@@ -18,7 +18,7 @@ class TracedHost : public ProcessHost {
     tracer_.add(node_);
   }
   ~TracedHost() override {
-    tracer_.kill(node_);  // also a process that was interrupted while it started
+    tracer_.kill(node_);  // even if it was interrupted while starting
     kill();
     tracer_.remove(node_);
   }
@@ -44,11 +44,10 @@ class TracedHost : public ProcessHost {
     if (!node_.outside_file.empty())
       return "wrote to " + node_.outside_file + ", outside its directory: " +
              (node_.disk ? "power failures do not affect that file, and " : "") +
-             "other nodes and seeds see the same file, so the same seed may give another run";
-    if (!node_.nondeterminism.empty())
-      return node_.nondeterminism + ", so the same seed may give another run";
+             "other nodes and seeds see the same file, so a seed may not repeat";
+    if (!node_.nondeterminism.empty()) return node_.nondeterminism + ", so a seed may not repeat";
     if (node_.was_slowed_down)
-      return "printed without a pause, so eddy slowed it down: leave out --simulate for full speed";
+      return "printed continuously, so eddy slowed it down; leave out --simulate for full speed";
     if (std::error_code error; node_.disk && !node_.syncs_names && !is_empty(directory(), error))
       return "never synced a directory: POSIX lets a power failure remove even its synced files, "
              "but eddy keeps them, as ext4 does";
@@ -66,7 +65,7 @@ class TracedHost : public ProcessHost {
     return node_.status.value_or(0);
   }
 
-  // A thread that waits for a pipe can go on.
+  // Each of these may unblock a thread that waits for the pipe.
   void write_input() override {
     ProcessHost::write_input();
     tracer_.offer_input(node_);

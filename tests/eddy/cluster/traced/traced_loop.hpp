@@ -5,8 +5,8 @@
 
 namespace eddy {
 
-/// Virtual time for nodes that are processes. It jumps whenever all of them wait. Everything must
-/// happen in the thread that made the loop.
+/// Virtual time for nodes that are processes: the clock jumps whenever all of them are blocked.
+/// Must be used only by the thread that created it.
 class TracedLoop : public PollLoop {
  public:
   /// `command` is the program's absolute path and its arguments. The loop must outlive the host.
@@ -23,10 +23,11 @@ class TracedLoop : public PollLoop {
 std::unique_ptr<TracedLoop> make_traced_loop(std::uint64_t seed, Latency lateness,
                                              bool power_fails);
 
-/// Why this program cannot run in a TracedLoop here, and what to do instead; empty if it can.
+/// Returns why this program cannot run in a TracedLoop here and what to do instead, or "" if it
+/// can.
 std::string why_not_traced(const std::string& bin);
 
-/// Why two runs may differ on this system although they have the same seed; empty if they do not.
+/// Returns why runs with the same seed may differ on this system, or "" if they cannot.
 std::string why_not_repeatable();
 
 }  // namespace eddy

@@ -18,21 +18,20 @@ constexpr Time min_check_interval = 100us;
 constexpr Time max_cpu = 5s;
 /// How many instructions the tracer follows to find out whether a loop makes progress.
 constexpr int max_loop_steps = 3000;
-/// A thread that busy-waits is held for longer and longer, until it makes progress or its node has
-/// input.
+/// A thread that busy-waits is stopped for longer and longer, until it makes progress or its node
+/// receives input.
 constexpr Time min_backoff = 100us;
 constexpr Time max_backoff = 50ms;
 
-/// What a thread needs between two stops, and what it needs to wake up.
+/// The virtual time that a thread takes between two stops, and to wake up.
 constexpr Time max_step = 2us;
 constexpr Time max_wake = 10us;
-/// Not every system call that can wake a thread stops the one that makes it. Such a wake-up is
-/// noticed after this time.
-constexpr Time max_unnoticed = 1ms;
+/// Some system calls wake another thread without stopping the caller. The tracer notices such a
+/// wake-up within this time.
+constexpr Time max_unnoticed_wake = 1ms;
 
-/// A thread that writes something sometimes loses its processor for a while, as on a real machine.
-/// Without that, races whose window takes no virtual time (to log a value that was read before it
-/// is changed) would hide.
+/// A thread that writes is occasionally preempted, as on a real machine. Otherwise races whose
+/// window takes no virtual time (read a value, log it, write it back) would never occur.
 constexpr std::uint64_t writes_per_preemption = 500;
 constexpr Time max_preemption = 20ms;
 
@@ -66,24 +65,24 @@ std::string register_state(pid_t tid) {
   return bytes_of(get_registers(tid)) + floating;
 }
 
-std::string read_start(int fd) {
+std::string read_proc_file(int fd) {
   char text[512] = {};
   const ssize_t size = pread(fd, text, sizeof text, 0);
   return {text, size > 0 ? static_cast<std::size_t>(size) : 0};
 }
 
-/// As in /proc/TID/stat: S for a thread that sleeps, t for one that the tracer holds.
+/// Returns the state in /proc/TID/stat: S if the thread sleeps, t if the tracer has stopped it.
 char state_letter(const TracedThread& thread) {
-  const std::string stat = read_start(thread.stat_fd);
+  const std::string stat = read_proc_file(thread.stat_fd);
   const std::size_t name_end = stat.rfind(')');
   return name_end + 2 < stat.size() ? stat[name_end + 2] : 'R';
 }
 
-/// Whether the thread sleeps until something wakes it, or has ended and waits for the others of its
-/// process. A running thread has the letter S, too, while the kernel finds out whether it has to
-/// sleep. Only the other file tells them apart.
-bool sleeps(const TracedThread& thread) {
-  if (read_start(thread.syscall_fd).starts_with("running")) return false;
+/// Whether the thread is blocked, or has exited and waits for the rest of its process. A running
+/// thread also has state S while the kernel decides whether it must sleep; only /proc/TID/syscall
+/// tells the two apart.
+bool is_asleep(const TracedThread& thread) {
+  if (read_proc_file(thread.syscall_fd).starts_with("running")) return false;
   const char state = state_letter(thread);
   return state == 'S' || state == 'Z' || (state == 'D' && thread.in_vfork);
 }
@@ -96,7 +95,7 @@ TracedNode::TracedNode(ProcessHost& its_host, Random seed)
       page_id(shmget(IPC_PRIVATE, sizeof(ClockPage), IPC_CREAT | 0700)) {
   void* const memory = shmat(page_id, nullptr, 0);
   if (memory == reinterpret_cast<void*>(-1)) throw_errno("shmat");
-  shmctl(page_id, IPC_RMID, nullptr);  // it lives on until nobody uses it
+  shmctl(page_id, IPC_RMID, nullptr);  // it is freed after the last detach
   page = static_cast<ClockPage*>(memory);
 }
 
@@ -125,14 +124,14 @@ Tracer::~Tracer() {
 }
 
 void Tracer::kill(TracedNode& node) {
-  kills_ = true;
+  is_killing_ = true;
   std::set<pid_t> pids;
   for (const auto& thread : node.threads) pids.insert(thread->pid);
   for (const pid_t pid : pids) ::kill(pid, SIGKILL);
   for (const auto& thread : node.threads) set_state(*thread, ThreadState::running);
   while (!node.threads.empty())
     if (!take_stop(0) && errno != EINTR) throw_errno("waitpid");
-  kills_ = false;
+  is_killing_ = false;
 }
 
 /// Lets threads run until a node may have written something or has ended, or a timer is due.
@@ -188,14 +187,14 @@ void Tracer::run_thread(TracedThread& thread) {
 }
 
 void Tracer::wake_soon(TracedNode& node) {
-  // A read that has been woken must end now, or it might return what is written next, too.
+  // A read that has been woken must return now, or it might also return the next write.
   for (const auto& thread : node.threads)
     if (thread->state == ThreadState::asleep && thread->stops_after_call)
-      while (read_start(thread->syscall_fd).starts_with("running")) sched_yield();
+      while (read_proc_file(thread->syscall_fd).starts_with("running")) sched_yield();
   node.next_wake = std::min(node.next_wake, now_ + node.random.between(Time(0), max_wake));
 }
 
-/// Lets threads run to the end of their system calls if these no longer wait.
+/// Lets the threads that are no longer blocked finish their system calls.
 void Tracer::wake(TracedNode& node) {
   node.next_wake = Time::max();
   const auto is_busy = [](const auto& thread) {
@@ -206,7 +205,7 @@ void Tracer::wake(TracedNode& node) {
   for (std::size_t i = 0; i < node.threads.size(); ++i) {
     TracedThread& thread = *node.threads[i];
     if (thread.state != ThreadState::asleep) continue;
-    if (!early_stops_.contains(thread.tid) && sleeps(thread)) continue;
+    if (!early_stops_.contains(thread.tid) && is_asleep(thread)) continue;
     end_sleep(thread);
     settle();
   }
@@ -220,27 +219,27 @@ bool Tracer::end_sleep(TracedThread& thread) {
   return !stop.empty();
 }
 
-/// Returns when no thread runs.
+/// Waits until no thread is running.
 void Tracer::settle() {
   while (!running_.empty()) {
     TracedThread& thread = *running_.front();
     if (thread.stops_after_call)
       sched_yield();
     else if (thread.busy_waits)
-      check_after(std::clamp(thread.computed, min_check_interval, check_interval));
+      check_after(std::clamp(thread.cpu_used, min_check_interval, check_interval));
     if (take_stop(thread.stops_after_call ? WNOHANG : 0)) continue;
     if (!thread.stops_after_call && errno != EINTR) throw_errno("waitpid");
-    if (is_interrupted() && !kills_) throw Interrupted();
-    if (!sleeps(thread)) {
+    if (is_interrupted() && !is_killing_) throw Interrupted();
+    if (!is_asleep(thread)) {
       if (!thread.stops_after_call) check_running(thread);
-    } else if (!take_stop(WNOHANG)) {  // it has not just ended
+    } else if (!take_stop(WNOHANG)) {  // it is blocked, and has not just exited
       set_state(thread, ThreadState::asleep);
     }
   }
 }
 
-/// Returns whether there was a stop. A thread that wakes up in the kernel may stop at any time
-/// while another one runs. Its stop is handled in wake(), or runs with the same seed would differ.
+/// Handles one stop, and returns whether there was one. A thread woken by the kernel may stop at
+/// any moment while another one runs. Its stop is deferred to wake(), to keep runs deterministic.
 bool Tracer::take_stop(int options) {
   int status = 0;
   const pid_t tid = waitpid(-1, &status, __WALL | options);
@@ -261,53 +260,53 @@ void Tracer::follow_exec(pid_t tid) {
   TracedThread* const thread = find_thread(static_cast<pid_t>(former));
   if (!thread || thread->tid == tid) return;
   TracedNode& node = thread->node;
-  forget(*thread);
-  forget(*find_thread(tid));
+  remove_thread(*thread);
+  remove_thread(*find_thread(tid));
   add_thread(node, tid, tid);
   node.threads.back()->has_started = true;
 }
 
-/// Called from time to time while a thread runs without a stop.
+/// Called periodically while a thread runs without stopping.
 void Tracer::check_running(TracedThread& thread) {
   const Time cpu = cpu_time(thread.pid);
   const Time used = cpu - std::exchange(cpu_at_last_check_, cpu);
   const bool is_new = std::exchange(stops_at_last_check_, stops_) != stops_;
   if (is_new || used < min_check_interval / 2) return;  // others may have had the processor
   Time& slice = thread.node.time_slice;
-  const bool uses_it_up = thread.computed < slice && thread.computed + used >= slice;
-  if (uses_it_up && thread.node.threads.size() > 1) slice /= 4;
-  thread.computed += used;
+  const bool exhausts_slice = thread.cpu_used < slice && thread.cpu_used + used >= slice;
+  if (exhausts_slice && thread.node.threads.size() > 1) slice /= 4;
+  thread.cpu_used += used;
   if (on_computing) on_computing(thread.node.host.id());
   ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
 }
 
-/// Preempts a thread that busy-waits, or that has used up its time slice. Any other one goes on
+/// Preempts a thread that busy-waits or has exhausted its time slice. Any other thread continues
 /// undisturbed, because the moment of this interrupt differs from run to run.
-void Tracer::interrupt(TracedThread& thread) {
+void Tracer::handle_interrupt(TracedThread& thread) {
   TracedNode& node = thread.node;
   const bool reads_clock = std::exchange(thread.polls, node.page->polls) != node.page->polls;
-  if (thread.computed == Time(0) || reads_clock) return let_run(thread);  // it will stop by itself
+  if (thread.cpu_used == Time(0) || reads_clock) return let_run(thread);  // it will stop by itself
   const bool all_compute =
-      std::ranges::all_of(node.threads, [](const auto& each) { return each->computed > Time(0); });
-  if (all_compute && thread.computed > max_cpu)
+      std::ranges::all_of(node.threads, [](const auto& each) { return each->cpu_used > Time(0); });
+  if (all_compute && thread.cpu_used > max_cpu)
     node.host.fail("computes",
-                   fmt::format("computes without end: {} s of CPU time without a system "
-                               "call that waits (if it needs more, leave out --simulate)",
+                   fmt::format("computes without end: it used {} s of CPU time without a blocking "
+                               "system call (if it needs more, leave out --simulate)",
                                max_cpu / 1s));
   if (node.threads.size() == 1) return let_run(thread);
   // A long computation must not take longer than in reality.
-  if (thread.computed >= node.time_slice)
-    return preempt(thread, thread.computed > check_interval ? check_interval : max_backoff);
+  if (thread.cpu_used >= node.time_slice)
+    return preempt(thread, thread.cpu_used > check_interval ? check_interval : max_backoff);
   if (thread.was_preempted && !all_compute)  // waiting does not use up the time slice
-    thread.computed = std::min(thread.computed, check_interval);
+    thread.cpu_used = std::min(thread.cpu_used, check_interval);
   // Stepping is slow, so it needs a reason to suspect a loop.
   const bool repeats = !thread.seen.insert(register_state(thread.tid)).second;
   if (repeats || thread.busy_waits) return step_through_loop(thread);
   let_run(thread);
 }
 
-/// Preempts the thread if its registers cycle through the same states: then it waits for another
-/// thread. It stops in the smallest of these states, so others find the same in each run.
+/// Preempts the thread if its registers cycle through the same states, which means that it waits
+/// for another thread. It stops in the smallest of these states, so that runs are deterministic.
 void Tracer::step_through_loop(TracedThread& thread) {
   ++stops_;  // the steps do not count as its CPU time
   std::set<std::string> states;
@@ -327,9 +326,9 @@ void Tracer::step_through_loop(TracedThread& thread) {
 void Tracer::preempt(TracedThread& thread, Time max_pause) {
   thread.busy_waits = thread.was_preempted = true;
   thread.node.nondeterminism = "busy-waited, or computed for long, until eddy preempted it";
-  ++stops_;  // another process may run next, which has used other CPU time
+  ++stops_;  // the next process to run has a different CPU clock
   thread.backoff = std::min(std::max(4 * thread.backoff, min_backoff), max_pause);
-  hold(thread, thread.backoff);
+  make_ready(thread, thread.backoff);
 }
 
 TracedThread* Tracer::find_thread(pid_t tid) const {
@@ -341,7 +340,7 @@ void Tracer::add_thread(TracedNode& node, pid_t tid, pid_t pid) {
   node.threads.push_back(std::make_unique<TracedThread>(TracedThread{node, tid, pid}));
   TracedThread& thread = *node.threads.back();
   threads_[tid] = &thread;
-  // Opened at once, as the numbers of open files decide which node's output is read first.
+  // Open these right away: descriptor numbers decide which node's output is read first.
   const std::string directory = fmt::format("/proc/{}/task/{}", pid, tid);
   thread.stat_fd = open((directory + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
   thread.syscall_fd = open((directory + "/syscall").c_str(), O_RDONLY | O_CLOEXEC);
@@ -359,7 +358,7 @@ Time Tracer::clock_of(const TracedNode& node) const {
                   std::max<std::int64_t>(node.page->monotonic_ns, node.clock.at(now_).count()));
 }
 
-void Tracer::hold(TracedThread& thread, Time delay) {
+void Tracer::make_ready(TracedThread& thread, Time delay) {
   TracedNode& node = thread.node;
   set_state(thread, ThreadState::ready);
   thread.file_calls = 0;
@@ -374,13 +373,13 @@ void Tracer::hold(TracedThread& thread, Time delay) {
 
 void Tracer::resume(TracedThread& thread, Until until) {
   TracedNode& node = thread.node;
-  if (thread.computed == Time(0)) {  // or it goes on without having done anything
+  if (thread.cpu_used == Time(0)) {  // otherwise it was preempted, and made no call
     if (thread.syscall == SYS_write && until == Until::next_stop)
       node.next_read = std::min(node.next_read, now_ + node.random.between(Time(0), max_wake));
     if (until == Until::end_of_syscall)
       wake_soon(node);
     else
-      node.next_wake = std::min(node.next_wake, now_ + max_unnoticed);
+      node.next_wake = std::min(node.next_wake, now_ + max_unnoticed_wake);
   }
   end_short_sleeps(node);
   clock_of(node);
@@ -390,9 +389,9 @@ void Tracer::resume(TracedThread& thread, Until until) {
   let_run(thread);
 }
 
-/// While the rest of a node waits, a thread that polls for work would find none. So its sleeps last
-/// at least 1 ms, and back off if it only repeats a tiny nanosleep(2), as Go's monitor does. Input
-/// or the work of another thread restores their real length.
+/// While the rest of a node is idle, a thread that polls for work would find none. So its sleeps
+/// last at least 1 ms, and back off if it only repeats a tiny nanosleep(2), as Go's monitor thread
+/// does. This function restores their real length when there is input or another thread runs.
 void Tracer::end_short_sleeps(TracedNode& node) {
   for (const auto& thread : node.threads) {
     if (thread->short_sleep == Time::max()) continue;
@@ -410,12 +409,12 @@ void Tracer::handle_stop(TracedThread& thread, int status) {
   TracedNode& node = thread.node;
   const pid_t tid = thread.tid;
   if (status >> 16 == PTRACE_EVENT_STOP && std::exchange(thread.has_started, true))
-    return interrupt(thread);
+    return handle_interrupt(thread);
   if (!thread.stops_after_call) thread.polls = node.page->polls;
   ++stops_;
   if (thread.was_preempted && status >> 16 == PTRACE_EVENT_SECCOMP) thread.backoff = Time(0);
   thread.was_preempted = false;
-  thread.computed = Time(0);
+  thread.cpu_used = Time(0);
   thread.seen.clear();
   if (WIFEXITED(status) || WIFSIGNALED(status)) return handle_end(thread, status);
 
@@ -425,7 +424,7 @@ void Tracer::handle_stop(TracedThread& thread, int status) {
       return begin_syscall(thread);
     case PTRACE_EVENT_EXEC:
       prepare_program(thread);
-      return hold(thread);
+      return make_ready(thread);
     case PTRACE_EVENT_CLONE:
     case PTRACE_EVENT_FORK:
     case PTRACE_EVENT_VFORK: {
@@ -438,7 +437,7 @@ void Tracer::handle_stop(TracedThread& thread, int status) {
         node.pid = child_tid;
         node.init = -1;
         ptrace(PTRACE_DETACH, tid, 0, 0);
-        forget(thread);
+        remove_thread(thread);
         return add_thread(node, child_tid, child_tid);
       }
       if (node.other_inputs.contains(thread.pid)) node.other_inputs.insert(child_tid);
@@ -446,10 +445,10 @@ void Tracer::handle_stop(TracedThread& thread, int status) {
       set_state(thread, ThreadState::ready);
       add_thread(node, child_tid, is_thread ? thread.pid : child_tid);
       settle();
-      return thread.in_vfork ? resume(thread, Until::end_of_syscall) : hold(thread);
+      return thread.in_vfork ? resume(thread, Until::end_of_syscall) : make_ready(thread);
     }
     case PTRACE_EVENT_STOP:  // it is new
-      return hold(thread);
+      return make_ready(thread);
     default:
       return signal == (SIGTRAP | 0x80) ? end_syscall(thread) : handle_signal(thread, signal);
   }
@@ -464,16 +463,16 @@ void Tracer::handle_signal(TracedThread& thread, int signal) {
   if (is_caught) thread.interrupted_deadline = Time::max();
   thread.signal = signal;
   if (!is_caught && !only_stops && signals.effective()) return run_to_exit(thread);
-  hold(thread);
+  make_ready(thread);
 }
 
-/// Lets the thread end its process, and waits for that. Otherwise the other threads would end at a
-/// virtual time that differs from run to run.
+/// Lets the thread terminate its process, and waits for that. Otherwise the other threads would
+/// exit at a virtual time that differs from run to run.
 void Tracer::run_to_exit(TracedThread& thread) {
   const pid_t pid = thread.pid;
   thread.stops_after_call = false;
   let_run(thread);
-  while (find_thread(pid))  // the end of the first thread is reported last
+  while (find_thread(pid))  // the first thread's exit is reported last
     if (!take_stop(0) && errno != EINTR) throw_errno("waitpid");
 }
 
@@ -482,7 +481,7 @@ void Tracer::handle_end(TracedThread& thread, int status) {
   const pid_t tid = thread.tid;
   const bool is_process = tid == thread.pid;
   if (tid == node.pid) node.status = status;
-  forget(thread);
+  remove_thread(thread);
   wake_soon(node);
   find_killed(node);
   if (!is_process) return;
@@ -490,7 +489,8 @@ void Tracer::handle_end(TracedThread& thread, int status) {
   interrupt_parked(node);  // by SIGCHLD
 }
 
-/// A thread that is killed with its process ends, although the tracer holds it.
+/// Marks stopped threads as running if they were killed with their process, so that settle()
+/// collects their exits.
 void Tracer::find_killed(TracedNode& node) {
   for (const auto& thread : node.threads)
     if ((thread->state == ThreadState::parked || thread->state == ThreadState::ready) &&
@@ -498,7 +498,7 @@ void Tracer::find_killed(TracedNode& node) {
       set_state(*thread, ThreadState::running);
 }
 
-void Tracer::forget(TracedThread& thread) {
+void Tracer::remove_thread(TracedThread& thread) {
   set_state(thread, ThreadState::ready);
   close(thread.stat_fd);
   close(thread.syscall_fd);

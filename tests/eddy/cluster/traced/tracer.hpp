@@ -19,7 +19,7 @@
 
 namespace eddy {
 
-/// The clock as a node reads it, without a system call: memory that it shares with the tracer.
+/// Memory shared with the tracer, from which a node reads its clock without a system call.
 struct ClockPage {
   std::int64_t monotonic_ns = 0;
   std::int64_t wall_offset_ns = 0;  ///< wall clock minus monotonic clock
@@ -32,12 +32,12 @@ struct ClockPage {
   static constexpr std::int64_t clock_read_ns = 40;
 };
 
-/// A named pipe that takes the place of a node's /dev/random and /dev/urandom.
+/// A named pipe that replaces a node's /dev/random and /dev/urandom.
 struct RandomPipe {
   RandomPipe();
   ~RandomPipe() { close(fd); }
 
-  /// To be called before a process reads random numbers.
+  /// Call before a process reads random numbers.
   void fill(Random& random) const;
 
   TemporaryDirectory directory;
@@ -58,40 +58,40 @@ struct TracedNode {
   ProcessHost& host;
   Random random;
   SkewedClock clock;
-  int page_id;  ///< of the shared memory
+  int page_id;  ///< shared memory id of `page`
   ClockPage* page;
   bool paused = false;
-  std::unique_ptr<Disk> disk = {};  ///< only if its power may fail
+  std::unique_ptr<Disk> disk = {};  ///< null unless its power may fail
   bool syncs_names = false;         ///< it has synced a directory
   RandomPipe random_pipe = {};
-  std::string directory = {};     ///< in which it runs, with a final slash
-  std::string outside_file = {};  ///< the last file elsewhere that it wrote to
+  std::string directory = {};     ///< working directory, with a trailing slash
+  std::string outside_file = {};  ///< the last file it wrote outside `directory`
 
-  pid_t pid = -1;   ///< of its program's process
+  pid_t pid = -1;   ///< the program's process
   pid_t init = -1;  ///< the first process of its PID namespace, until it has started `pid`
-  std::optional<int> status;  ///< of that process, as waitpid() returns it, once it has ended
+  std::optional<int> status;  ///< wait status of `pid`, once it has exited
   /// Processes whose standard input may not be the pipe from eddy.
   std::set<pid_t> other_inputs = {};
   bool has_program = false;  ///< false while `pid` still runs eddy's code
   std::vector<std::unique_ptr<TracedThread>> threads = {};  ///< in the order of their creation
-  Time next_wake = Time::max();  ///< when threads that may have woken up in the kernel go on
-  Time next_read = Time::max();  ///< when eddy reads what they have printed
+  Time next_wake = Time::max();  ///< when to check for threads woken by the kernel
+  Time next_read = Time::max();  ///< when to read the node's output
 
-  /// The CPU time after which a thread is preempted. It shrinks whenever one has used it up: such a
-  /// program probably looks for work in a loop, and would take a second for each time slice.
+  /// The CPU time after which a thread is preempted. It shrinks whenever a thread exhausts it,
+  /// because such a program probably spins, and each slice would cost a second of real time.
   Time time_slice{0};
   /// Why the run may not repeat, printed after the node's name; may be empty.
   std::string nondeterminism = {};
 
-  int prints = 0;                ///< since all of its threads waited
+  int prints = 0;                ///< number of prints since the node was last idle
   bool was_slowed_down = false;  ///< because it printed too much
 };
 
 enum class ThreadState {
   running,
-  asleep,  ///< in a system call, until something wakes it
-  parked,  ///< held at the start of a wait that the tracer emulates
-  ready    ///< held until its deadline, when it goes on
+  asleep,  ///< blocked in the kernel
+  parked,  ///< stopped at a wait that the tracer emulates
+  ready    ///< stopped until its deadline
 };
 
 struct TracedThread {
@@ -99,43 +99,44 @@ struct TracedThread {
   pid_t tid;
   pid_t pid;
   ThreadState state = ThreadState::ready;
-  bool stops_after_call = false;  ///< it runs only until its system call ends
-  int signal = 0;                 ///< to be delivered when it goes on
-  std::uint64_t syscall = 0;      ///< the last one
-  Registers registers = {};       ///< when that began, for the cases below and if it is parked
-  bool changes_file = false;      ///< on the node's Disk
-  bool rewritten = false;         ///< to wait without end
-  bool timed_out = false;         ///< the end of that wait
+  bool stops_after_call = false;  ///< it stops again when its system call returns
+  int signal = 0;                 ///< to deliver when it resumes
+  std::uint64_t syscall = 0;      ///< its most recent system call
+  Registers registers = {};       ///< on entry to a parked, rewritten or file call
+  bool changes_file = false;      ///< the call changes the node's Disk
+  bool rewritten = false;         ///< the call's timeout was removed
+  bool timed_out = false;         ///< that call has reached its deadline
   bool in_vfork = false;
   int stat_fd = -1;     ///< /proc/TID/stat
   int syscall_fd = -1;  ///< /proc/TID/syscall
 
   // By the node's monotonic clock.
-  Time deadline = Time::max();              ///< when it goes on, whatever else happens
-  Time interrupted_deadline = Time::max();  ///< of a wait that the kernel repeats after a signal
+  Time deadline = Time::max();              ///< when it resumes at the latest
+  Time interrupted_deadline = Time::max();  ///< of a wait that restarts after a signal
   Time short_sleep = Time::max();           ///< see Tracer::end_short_sleeps()
   Time idle_sleep{0};                       ///< how long that sleep may last
 
-  std::uint64_t futex = 0;  ///< the address that it waits for, if it is parked for one
+  std::uint64_t futex = 0;  ///< address of the futex that it is parked on, or 0
   std::uint32_t futex_bits = 0;
-  /// How many times in a row it has only read the clock or its id, checked its files, or yielded.
+  /// Counts consecutive calls that only read the clock or the process id, poll files, or yield.
   std::int64_t polls = 0;
 
   bool has_started = false;
-  bool busy_waits = false;  ///< it had to be preempted the last time that it ran for long
-  Time backoff{0};          ///< how long it was held then
-  int file_calls = 0;       ///< in a row, that took no time; see Tracer::begin_file_call()
+  bool busy_waits = false;  ///< its last long run ended in preemption
+  Time backoff{0};          ///< how long that preemption lasted
+  int file_calls = 0;       ///< consecutive ones that took no virtual time
   // Since its last stop:
   bool was_preempted = false;
-  Time computed{0};                 ///< CPU time
+  Time cpu_used{0};                 ///< CPU time
   std::set<std::string> seen = {};  ///< its registers at each check
 };
 
-/// Runs processes in virtual time, with ptrace(2). Every system call that reads a clock, waits, or
-/// can wake another thread stops its thread. Each thread goes on at a time of its own, as on a
-/// machine with a processor for each, but in reality only one thread of all nodes runs at a time.
+/// Runs processes in virtual time, using ptrace(2). A thread stops at every system call that reads
+/// a clock, waits, or can wake another thread. Each thread resumes at its own virtual time, as if
+/// it had its own processor, but only one thread of all nodes really runs at a time.
 ///
-/// All processes run on this thread's processor: while it looks at them, none of them runs.
+/// All processes are pinned to the tracer's processor, so none of them runs while the tracer
+/// inspects it.
 class Tracer : public TracedLoop {
  public:
   Tracer(std::uint64_t seed, Latency lateness, bool power_fails);
@@ -152,9 +153,9 @@ class Tracer : public TracedLoop {
   /// Like fork(). The child runs in the directory, has the environment for the program, and is
   /// traced.
   pid_t fork_process(TracedNode& node, const std::string& program);
-  /// To be called when the node has new input.
+  /// Call when the node has new input.
   void offer_input(TracedNode& node);
-  /// To be called when something may have woken threads of the node that sleep in the kernel.
+  /// Call when threads of the node that are blocked in the kernel may have been woken.
   void wake_soon(TracedNode& node);
   /// Kills the node's processes.
   void kill(TracedNode& node);
@@ -168,8 +169,8 @@ class Tracer : public TracedLoop {
   };
   using AlarmId = std::pair<pid_t, int>;  ///< the process and its descriptor, or -1
 
-  /// What happens next: a thread goes on, an alarm goes off, or else threads of the node wake up,
-  /// or eddy reads their output.
+  /// The next event: `thread` resumes, or `alarm` fires. If neither is set, the tracer checks the
+  /// node for woken threads and reads its output.
   struct Due {
     Time time = Time::max();
     TracedNode* node = nullptr;
@@ -185,7 +186,7 @@ class Tracer : public TracedLoop {
   void settle();
   bool take_stop(int options);
   void check_running(TracedThread& thread);
-  void interrupt(TracedThread& thread);
+  void handle_interrupt(TracedThread& thread);
   void step_through_loop(TracedThread& thread);
   void preempt(TracedThread& thread, Time max_pause);
   void follow_exec(pid_t tid);
@@ -198,14 +199,14 @@ class Tracer : public TracedLoop {
   enum class Until { next_stop, end_of_syscall };
   void resume(TracedThread& thread, Until until);
   void let_run(TracedThread& thread);
-  void hold(TracedThread& thread, Time delay = Time(0));
+  void make_ready(TracedThread& thread, Time delay = Time(0));
   void end_short_sleeps(TracedNode& node);
   void set_state(TracedThread& thread, ThreadState state);
-  /// What the node's monotonic clock shows.
+  /// Advances the node's monotonic clock to now(), and returns it.
   Time clock_of(const TracedNode& node) const;
   TracedThread* find_thread(pid_t tid) const;
   void add_thread(TracedNode& node, pid_t tid, pid_t pid);
-  void forget(TracedThread& thread);
+  void remove_thread(TracedThread& thread);
 
   // launch.cpp
   void prepare_program(TracedThread& thread);
@@ -222,29 +223,30 @@ class Tracer : public TracedLoop {
   void park(TracedThread& thread, const Registers& registers, Time end);
   void unpark(TracedThread& thread, std::int64_t result);
   void interrupt_parked(TracedNode& node);
-  Time late(TracedNode& node, Time end);
+  Time add_jitter(TracedNode& node, Time end);
 
   // file_calls.cpp
-  bool begin_file_call(TracedThread& thread, Registers& registers);  ///< true if it was one
-  void update_disk(TracedThread& thread);  ///< at the end of a system call
+  bool begin_file_call(TracedThread& thread,
+                       Registers& registers);  ///< true if it handled the call
+  void update_disk(TracedThread& thread);      ///< at the end of a system call
 
   cpu_set_t processors_before_;
-  Time now_ = 1000s;  ///< some programs take 0 for no time
+  Time now_ = 1000s;  ///< some programs treat time 0 as unset
   Random random_;
   Latency lateness_;
   bool power_fails_;
   std::vector<TracedNode*> nodes_;
   std::map<pid_t, TracedThread*> threads_;
   std::vector<TracedThread*> running_;
-  /// Of new threads whose creation has not been reported yet, and of those that woke up in the
-  /// kernel while another one ran.
+  /// Stops to handle later: those of new threads whose creation has not been reported yet, and
+  /// those of threads that the kernel woke while another one ran.
   std::map<pid_t, int> early_stops_;
   std::map<AlarmId, Alarm> alarms_;
   /// SO_RCVTIMEO and SO_SNDTIMEO of sockets, which are named as in /proc/PID/fd.
   std::map<std::pair<std::string, std::uint64_t>, Time> socket_timeouts_;
-  std::vector<TracedThread*> futex_waiters_;  ///< in the order in which they came
+  std::vector<TracedThread*> futex_waiters_;  ///< in order of arrival
 
-  bool kills_ = false;  ///< and must not be interrupted
+  bool is_killing_ = false;  ///< kill() is running; ignore interrupts
   std::uint64_t stops_ = 0;
   std::uint64_t stops_at_last_check_ = 0;
   Time cpu_at_last_check_{0};
@@ -254,7 +256,7 @@ inline std::string fd_path(const TracedThread& thread, std::uint64_t fd) {
   return "/proc/" + std::to_string(thread.tid) + "/fd/" + std::to_string(fd);
 }
 
-/// Names the file behind a descriptor: "socket:[123]".
+/// Returns the name of the file behind a descriptor, such as "socket:[123]".
 inline std::string file_of(const TracedThread& thread, std::uint64_t fd) {
   std::error_code closed;
   return std::filesystem::read_symlink(fd_path(thread, fd), closed);
@@ -266,7 +268,7 @@ const Syscalls file_changing_calls = {SYS_pwrite64,  SYS_pwritev,        SYS_pwr
                                       SYS_ftruncate, SYS_fallocate,      SYS_sendfile,
                                       SYS_splice,    SYS_copy_file_range};
 const Syscalls truncating_calls = {SYS_truncate, SYS_creat, SYS_openat2};
-/// What a program has written is on the disk when these end.
+/// Written data is durable when these calls return.
 const Syscalls syncing_calls = {SYS_fsync, SYS_fdatasync, SYS_msync, SYS_sync, SYS_syncfs};
 
 /// Sets of signals, as in /proc/PID/status: bit 0 is signal 1.
@@ -278,7 +280,7 @@ struct SignalSets {
   std::uint64_t caught = 0;
 
   explicit SignalSets(pid_t tid);
-  /// The signals that would end the process or run a handler.
+  /// Returns the pending signals that would kill the process or run a handler.
   std::uint64_t effective() const;
 };
 
