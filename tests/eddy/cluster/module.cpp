@@ -139,19 +139,12 @@ std::vector<ModuleSymbol> module_symbols(std::string_view file) {
 
 /// Whether the variable belongs to the compiler, the linker or a sanitizer, or may be shared.
 bool is_harmless_variable(const std::string& name) {
-  constexpr std::string_view prefixes[] = {"__",
-                                           ".",
-                                           "DW.ref.",
-                                           "completed.",
-                                           "_DYNAMIC",
-                                           "_GLOBAL_OFFSET_TABLE_",
-                                           "_dyld_private",
-                                           "_ZStL8__ioinit",
-                                           "_ZTI",
-                                           "_ZTV"};
-  return contains(name, "shared_by_nodes") ||
-         std::ranges::any_of(prefixes,
-                             [&](std::string_view each) { return name.starts_with(each); });
+  static const std::vector<std::string> prefixes = {
+      "__", ".", "DW.ref.", "completed.", "_DYNAMIC", "_GLOBAL_OFFSET_TABLE_", "_dyld_private",
+      // std::__ioinit, type information and virtual tables
+      "_ZStL8__ioinit", "_ZTI", "_ZTV"};
+  const auto is_prefix = [&](const std::string& prefix) { return name.starts_with(prefix); };
+  return contains(name, "shared_by_nodes") || std::ranges::any_of(prefixes, is_prefix);
 }
 
 /// Whether the shared library is part of the C or C++ runtime, or of a sanitizer.

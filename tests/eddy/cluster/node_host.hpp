@@ -79,7 +79,7 @@ class NodeHost {
   virtual void pause() = 0;
   virtual void resume() = 0;
   /// Sets the speed of the node's clock; 1 is correct.
-  virtual void set_clock_rate(double rate) = 0;
+  virtual void set_clock_rate(double) { throw std::logic_error("skew requires --simulate"); }
   /// Replaces the generator of the node's random delays, if its steps take virtual time.
   virtual void reseed(glomers::Random) {}
 

@@ -81,10 +81,6 @@ void ProcessHost::resume() {
   if (process_) process_->send_signal(SIGCONT);
 }
 
-void ProcessHost::set_clock_rate(double) {
-  throw std::logic_error("a process's clock cannot be set: use --simulate");
-}
-
 void ProcessHost::deliver(const Message& message) {
   if (input_fd_ < 0) return;
   log_.on_message();

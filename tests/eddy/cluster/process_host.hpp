@@ -27,7 +27,6 @@ class ProcessHost : public NodeHost {
   void kill() override;
   void pause() override;
   void resume() override;
-  void set_clock_rate(double rate) override;
   void deliver(const Message& message) override;
   std::deque<std::string> last_log_lines() const override { return log_.last_lines(); }
   bool has_read_all() const override;

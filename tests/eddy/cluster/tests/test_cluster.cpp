@@ -18,7 +18,6 @@ class FakeHost : public NodeHost {
   void kill() override { log_.push_back(id_ + " kill"); }
   void pause() override {}
   void resume() override {}
-  void set_clock_rate(double) override {}
   void deliver(const Message& message) override {
     log_.push_back(id_ + " gets " + message.type());
     if (message.type() == "init" && replies_) on_message_({id_, message.src, init_ok});

@@ -9,12 +9,8 @@ std::unique_ptr<TracedLoop> make_traced_loop(std::uint64_t, Latency, bool) {
 }
 
 std::string why_not_traced(const std::string&) {
-#ifdef __linux__
-  return "virtual time for processes needs an x86-64 or 64-bit ARM processor; leave out --simulate";
-#else
-  return "virtual time for processes needs Linux; use a virtual machine or a container with it, "
-         "or leave out --simulate";
-#endif
+  return "virtual time for processes needs Linux on x86-64 or 64-bit ARM; use a virtual machine or "
+         "a container, or leave out --simulate";
 }
 
 std::string why_not_repeatable() {
