@@ -41,7 +41,7 @@ NodeLog::NodeLog(const std::string& node, const Options& options) : node_(node),
 void NodeLog::write(std::string_view text) {
   constexpr std::size_t max_lines = 20;
   constexpr int first_lines_kept = 8;
-  constexpr std::size_t max_line_bytes = 1 << 16;
+  constexpr std::size_t max_log_line_bytes = 1 << 16;
   constexpr std::streamoff max_file_bytes = 1 << 26;
   if (file_.is_open()) {
     file_ << text << std::flush;
@@ -52,7 +52,7 @@ void NodeLog::write(std::string_view text) {
   }
   for (const char c : text) {
     if (c != '\n') {
-      if (unfinished_.size() < max_line_bytes) unfinished_ += c;
+      if (unfinished_.size() < max_log_line_bytes) unfinished_ += c;
       continue;
     }
     const std::string line = std::exchange(unfinished_, {});

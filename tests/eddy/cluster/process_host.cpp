@@ -14,7 +14,7 @@ namespace eddy {
 namespace {
 
 // These limits keep a broken node from exhausting eddy's memory.
-constexpr std::size_t max_line_bytes = 1 << 25;
+constexpr std::size_t max_output_line_bytes = 1 << 25;
 constexpr std::size_t max_unread_input_bytes = 1 << 28;
 
 /// As in Maelstrom, a script without a "#!" line is run by the shell.
@@ -121,8 +121,9 @@ void ProcessHost::read_output() {
   const bool has_ended = !read_available(output_fd_, partial_line_);
   if (partial_line_.find('\n', searched) != std::string::npos)
     for (const std::string& line : take_lines(partial_line_)) handle_line(line);
-  if (partial_line_.size() > max_line_bytes)
-    fail("no-newline", fmt::format("printed more than {} bytes without a newline", max_line_bytes),
+  if (partial_line_.size() > max_output_line_bytes)
+    fail("no-newline",
+         fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
          partial_line_);
   if (has_ended && is_running_) handle_exit();
 }

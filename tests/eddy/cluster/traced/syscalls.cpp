@@ -68,7 +68,7 @@ bool set_timer_file(std::pair<pid_t, int> id, Time time) {
   return is_timer;
 }
 
-Time saturating_add(Time a, Time b) {
+Time add_clamped(Time a, Time b) {
   return b > Time::max() - a ? Time::max() : a + b;
 }
 
@@ -81,7 +81,7 @@ Time clock_offset(const TracedNode& node, std::uint64_t id) {
 /// Reads a duration from the thread's memory, and returns when it ends.
 Time relative_deadline(const TracedThread& thread, std::uint64_t address, Time now,
                        Time unit = Time(1)) {
-  return saturating_add(now, read_time(thread.tid, address, unit));
+  return add_clamped(now, read_time(thread.tid, address, unit));
 }
 
 /// Reads a time on the clock `id` from the thread's memory, and converts it to monotonic time.
@@ -331,8 +331,7 @@ void Tracer::complete_call(TracedThread& thread, Registers& r, std::int64_t resu
 
 /// Returns when a wait with this deadline really ends.
 Time Tracer::add_jitter(TracedNode& node, Time end) {
-  return saturating_add(end,
-                        lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
+  return add_clamped(end, lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
 }
 
 void Tracer::park(TracedThread& thread, const Registers& registers, Time end) {

@@ -127,7 +127,7 @@ struct TracedThread {
   int file_calls = 0;       ///< consecutive ones that took no virtual time
   // Since its last stop:
   bool was_preempted = false;
-  Time cpu_used{0};                 ///< CPU time
+  Time cpu_used{0};
   std::set<std::string> seen = {};  ///< its registers at each check
 };
 
@@ -226,9 +226,8 @@ class Tracer : public TracedLoop {
   Time add_jitter(TracedNode& node, Time end);
 
   // file_calls.cpp
-  bool begin_file_call(TracedThread& thread,
-                       Registers& registers);  ///< true if it handled the call
-  void update_disk(TracedThread& thread);      ///< at the end of a system call
+  bool begin_file_call(TracedThread& thread, Registers& registers);  ///< true if handled
+  void update_disk(TracedThread& thread);                            ///< when a system call returns
 
   cpu_set_t processors_before_;
   Time now_ = 1000s;  ///< some programs treat time 0 as unset
