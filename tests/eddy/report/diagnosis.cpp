@@ -525,6 +525,7 @@ void add_last_message(const MessageLog& messages, Results& results) {
   results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                                abbreviate(last->body));
   failure.text = results.error;
+  failure.message = static_cast<std::size_t>(last - messages.messages().data());
 }
 
 }  // namespace eddy

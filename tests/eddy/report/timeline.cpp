@@ -151,7 +151,7 @@ Timeline timeline(const Trial& trial, const MessageLog& messages) {
 
   Timeline timeline;
   std::vector<LineKind> kinds;  // by line
-  // What ended a node may have come after the last operation.
+  // What ended a node may have come after the last operation, and the last lines matter most.
   const bool shows_all = history.empty() || !trial.results.error.empty();
   const Time end(shows_all ? INT64_MAX : history.back().time_ns);
   for (std::size_t i = 0; i < events.size() && events[i].time <= end; ++i) {
@@ -166,6 +166,7 @@ Timeline timeline(const Trial& trial, const MessageLog& messages) {
     timeline.lines.push_back(fmt::format("{:12.6f} s  {}", glomers::to_ms(time) / 1000, what));
   }
   timeline.key_lines = by_importance(kinds);
+  if (!trial.results.error.empty()) std::ranges::sort(timeline.key_lines, std::greater());
   if (messages.left_out() > 0)
     timeline.lines.push_back(
         fmt::format("({} messages came after these and are not kept)", messages.left_out()));
