@@ -446,7 +446,7 @@ void add_unanswered(const MessageLog& messages, Trial& trial) {
 
   const Requests& requests = by_f[found->f];
   std::string text = describe(requests, found->f, wait) + '.' + wait.own_request;
-  if (!faults.empty() && !wait.was_disturbed) text += " No fault was involved.";
+  if (!faults.empty() && !wait.was_disturbed) text += " No fault affected it in that time.";
   if (!wait.log.empty())
     text += fmt::format(" {} wrote to stderr: {}", found->node, wait.log.front());
   if (wait.log.size() > 1) text += " ... " + wait.log.back();
