@@ -9,13 +9,14 @@ using namespace eddy;
 namespace {
 
 /// The faults of 300 s in a cluster of five, in which n3 sends heartbeats and the others reply.
-std::vector<FaultSpan> targeted_faults(const std::vector<std::string>& faults, Time interval) {
-  const auto install = [](glomers::Node& node) {
+std::vector<FaultSpan> targeted_faults(const std::vector<std::string>& faults, Time interval,
+                                       Time heartbeat = 100ms) {
+  const auto install = [heartbeat](glomers::Node& node) {
     node.on("ping", [&node](const Message& ping) { node.send(ping.src, {{"type", "pong"}}); });
     node.on("pong", [](const Message&) {});
-    node.on_init([&node] {
+    node.on_init([&node, heartbeat] {
       if (node.id() != "n3") return;
-      node.every(100ms, [&node] {
+      node.every(heartbeat, [&node] {
         for (const std::string& peer : node.ids())
           if (peer != node.id()) node.send(peer, {{"type", "ping"}});
       });
@@ -66,4 +67,28 @@ TEST_CASE("a targeted pause ends before clients give up") {
   const std::vector<FaultSpan> pauses = targeted_faults({"pause"}, 8s);
   REQUIRE(pauses.size() > 10);
   for (const FaultSpan& pause : pauses) CHECK(Time(pause.ended_ns - pause.began_ns) <= 3s);
+}
+
+TEST_CASE("a node often wakes from a targeted pause into a partition that began during it") {
+  const std::vector<FaultSpan> faults = targeted_faults({"partition", "pause"}, 1s);
+  std::size_t pauses = 0, cut_off = 0;
+  for (std::size_t i = 0; i + 1 < faults.size(); ++i) {
+    const FaultSpan &pause = faults[i], &next = faults[i + 1];
+    if (pause.kind->name != "pause") continue;
+    ++pauses;
+    cut_off += next.began_ns < pause.ended_ns && pause.ended_ns < next.ended_ns &&
+               Time(next.began_ns - pause.began_ns) <= 256ms;
+  }
+  CHECK(cut_off > pauses / 2);
+}
+
+TEST_CASE("a targeted partition hits a rare message, and a node that replies to it restarts") {
+  const std::vector<FaultSpan> faults = targeted_faults({"partition", "kill"}, 1s, 1s);
+  std::size_t restarts = 0;
+  for (std::size_t i = 0; i + 1 < faults.size(); ++i) {
+    const FaultSpan &cut = faults[i], &kill = faults[i + 1];
+    restarts += cut.kind->name == "partition" && Time(kill.began_ns - cut.began_ns) < 2ms &&
+                Time(kill.ended_ns - kill.began_ns) == 1ms && kill.value[0] != "n3";
+  }
+  CHECK(restarts > 3);
 }

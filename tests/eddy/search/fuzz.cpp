@@ -18,14 +18,16 @@ T one_of(std::initializer_list<T> values, Random& random) {
 }
 
 /// Each test has only some of the faults, because one fault can hide a bug that another would
-/// expose: a restart repairs a corrupted state (Groce et al., "Swarm Testing", 2012).
+/// expose: a restart repairs a corrupted state (Groce et al., "Swarm Testing", 2012). Few faults
+/// stop nodes, so each of these is drawn more often.
 Words draw_fuzz_faults(const Words& allowed, Random& random) {
   if (allowed.empty() || random.below(20) == 0) return {};
-  const double share = one_of({0.3, 0.5, 0.5, 0.75}, random);
+  const double share = one_of({0.2, 0.3, 0.5, 0.75}, random);
   Words faults;
   while (faults.empty())
     for (const std::string& fault : allowed)
-      if (random.chance(share)) faults.push_back(fault);
+      if (random.chance(fault_kind(fault).has(FaultKind::stops) ? 0.6 : share))
+        faults.push_back(fault);
   return faults;
 }
 
@@ -75,18 +77,19 @@ TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
   Random random = Random(~test.seed).split();  // unrelated to the numbers that the test draws
   test.simulate = test.strict = test.targeted = true;
   test.faults = draw_fuzz_faults(test.faults, random);
-  test.node_count = one_of({2, 3, 3, 3, 3, 3, 3, 4, 5, 5}, random);
+  test.node_count = one_of({2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5}, random);
   if (!faults_with(FaultKind::permanent, test.faults).empty())  // a majority must survive
     test.node_count = std::max(test.node_count, 3);
   test.node_count = options.node_count.value_or(test.node_count);
   test.concurrency = one_of({"2n", "4n", "8n"}, random);
 
   // The nodes' timeouts are unknown, so each test has its own time scale. Most rates are low: for
-  // the same CPU time, more faults find more than more operations do.
+  // the same CPU time, more faults find more than more operations do. Tests are short, because a
+  // restart takes longer the more a node has stored.
   const double interval_s =
-      one_of({0.25, 0.25, 0.5, 0.5, 0.5, 1.0, 1.0, 1.0, 2.0, 2.0, 4.0, 8.0}, random);
+      one_of({0.25, 0.25, 0.5, 0.5, 0.5, 0.5, 1.0, 1.0, 1.0, 1.0, 2.0, 2.0, 4.0, 8.0}, random);
   test.rate = one_of({4, 8, 8, 8, 16, 16, 16, 50}, random) / std::max(1.0, interval_s);
-  test.time_limit_s = std::min({64 * interval_s, 32 + 4 * interval_s, 400 / test.rate});
+  test.time_limit_s = std::min({24 * interval_s, 12 + 4 * interval_s, 400 / test.rate});
 
   // A node that takes a round trip for each operation must be able to keep up. Without any latency,
   // nodes that always have a message in flight would make virtual time crawl.
