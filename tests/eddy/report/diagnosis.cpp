@@ -446,7 +446,7 @@ void add_unanswered(const MessageLog& messages, Trial& trial) {
 
   const Requests& requests = by_f[found->f];
   std::string text = describe(requests, found->f, wait) + '.' + wait.own_request;
-  if (!faults.empty() && !wait.was_disturbed) text += " No fault was involved.";
+  if (!faults.empty() && !wait.was_disturbed) text += " No fault affected it in that time.";
   if (!wait.log.empty())
     text += fmt::format(" {} wrote to stderr: {}", found->node, wait.log.front());
   if (wait.log.size() > 1) text += " ... " + wait.log.back();
@@ -526,6 +526,7 @@ void add_last_message(const MessageLog& messages, Results& results) {
   results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                                abbreviate(last->body));
   failure.text = results.error;
+  failure.message = static_cast<std::size_t>(last - messages.messages().data());
 }
 
 }  // namespace eddy
