@@ -1,8 +1,8 @@
 #include <map>
 
 #include "tests/catch.hpp"
+#include "tests/eddy/cluster/nemesis.hpp"
 #include "tests/eddy/cluster/simulated_host.hpp"
-#include "tests/eddy/cluster/targeted_nemesis.hpp"
 
 using namespace eddy;
 
