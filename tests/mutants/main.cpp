@@ -12,8 +12,8 @@
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cli/options.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
-#include "tests/eddy/search/fuzz.hpp"
 #include "tests/eddy/search/process_pool.hpp"
+#include "tests/eddy/search/seeds.hpp"
 #include "tests/mutants/catalogue.hpp"
 
 namespace mutants {

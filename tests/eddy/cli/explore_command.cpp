@@ -100,7 +100,7 @@ int run_in_store(const ExploredTest& test, const Schedule& schedule,
   std::cout << "schedule    " << to_string(schedule) << '\n';
   for (const std::string& sentence : trace.deviations) std::cout << "  - " << sentence << '\n';
   std::cout << summary(saved.trial());
-  saved.show();
+  saved.show(/*shrinks=*/false);
   return print_failures(store) ? exit_failure : exit_status_of(saved.trial().results.verdict);
 }
 

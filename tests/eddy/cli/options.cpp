@@ -91,6 +91,12 @@ std::vector<Flag> test_flags(TestOptions& test, const Words& names) {
   return options;
 }
 
+std::vector<Flag> concatenated(std::initializer_list<std::vector<Flag>> tables) {
+  std::vector<Flag> all;
+  for (const std::vector<Flag>& table : tables) all.insert(all.end(), table.begin(), table.end());
+  return all;
+}
+
 void check_given(TestOptions& options, const std::set<std::string>& given) {
   for (const std::string fault : {"loss", "duplicate"})
     require(!given.contains("p-" + fault) || contains(options.faults, fault),

@@ -17,6 +17,8 @@ std::vector<Flag> test_flags(TestOptions& test);
 /// Returns only the named options.
 std::vector<Flag> test_flags(TestOptions& test, const Words& names);
 
+std::vector<Flag> concatenated(std::initializer_list<std::vector<Flag>> tables);
+
 /// Handles the options that were `given` but have no effect in this test: throws
 /// std::invalid_argument for eddy's own, and adds a remark for Maelstrom's, whose command lines
 /// must keep working.

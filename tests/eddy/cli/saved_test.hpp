@@ -1,7 +1,6 @@
 #pragma once
 
 #include <filesystem>
-#include <optional>
 #include <string>
 
 #include "tests/eddy/report/store.hpp"
@@ -9,15 +8,15 @@
 
 namespace eddy {
 
-/// Runs a test for the user: keeps its files in a directory of the store, and prints them.
+/// Runs a test, saves its files in a directory of the store, and shows them to the user.
 class SavedTest {
  public:
-  /// `command` repeats the test.
+  /// `command` is the command line that reproduces the test.
   SavedTest(Store& store, std::filesystem::path directory, std::string command)
       : store_(store), directory_(std::move(directory)), command_(std::move(command)) {}
 
   /// Runs the test, and writes history.jsonl, messages.jsonl.gz, results.json and, unless it
-  /// passes, timeline.txt. If an exception ends the test, writes what happened until then and
+  /// passes, timeline.txt. If an exception aborts the test, saves the partial results and
   /// rethrows it.
   void run(const TestOptions& options, Hooks hooks = {});
 
@@ -29,19 +28,15 @@ class SavedTest {
 
   const Trial& trial() const { return trial_; }
 
-  /// Writes report.html, and prints where it is.
-  void show_report();
-
-  /// Prints the most important events, the command that repeats the test, and where its report is.
-  void show();
-
-  /// The same for a test that failed. With `shrinks`, shows the smallest simulated test that fails
-  /// in the same way instead. Its files go into the subdirectory `smallest`.
-  void show_failure(bool shrinks);
+  /// Writes report.html, and prints its path, an excerpt of the timeline, and the command. If
+  /// `shrinks` is set and the test failed, prints these for the smallest failing test instead,
+  /// which is saved in the subdirectory `smallest`.
+  void show(bool shrinks);
 
  private:
   Json results_json() const;
   void write_results(const Json& results);
+  bool try_shrinking();
   bool show_smallest();
 
   Store& store_;

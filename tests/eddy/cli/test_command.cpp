@@ -1,3 +1,5 @@
+// The commands `eddy test` and `eddy fuzz`.
+
 #include <fmt/format.h>
 
 #include <csignal>
@@ -5,215 +7,297 @@
 #include <iostream>
 #include <random>
 
-#include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cli/saved_test.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/search/process_pool.hpp"
-#include "tests/eddy/search/sweep.hpp"
+#include "tests/eddy/search/seeds.hpp"
 
 namespace eddy {
 namespace {
 
-struct TestArguments {
-  TestOptions test;
-  std::string nodes_file;
+/// The options that both commands have in addition to those of the test itself.
+struct RunOptions {
   std::string store = "store";
-  int test_count = 1;
-  SweepOptions sweep;
-  int jobs = 0;
   bool no_shrink = false;
-  std::string ignored_value;
-  bool ignored_flag = false;
+  int jobs = static_cast<int>(processor_count());
+
+  std::vector<Flag> flags() {
+    return {{"jobs", &jobs, "number of seeds to run in parallel", 1, 10'000},
+            {"no-shrink", &no_shrink, "do not shrink a failing test"},
+            store_flag(store)};
+  }
 };
 
-/// Jepsen's options for remote machines and its log, and whether they have a value. Commands for
-/// the real Maelstrom may contain them.
-constexpr std::pair<const char*, bool> jepsen_options[] = {
-    {"username", true},        {"password", true},
-    {"ssh-private-key", true}, {"strict-host-key-checking", false},
-    {"no-ssh", false},         {"leave-db-running", false},
-    {"logging-json", false}};
-
-std::vector<Flag> options_of(TestArguments& arguments) {
-  std::vector<Flag> options = test_flags(arguments.test);
-  const std::vector<Flag> own = {
-      {.name = "node",
-       .variable = &arguments.test.node_names,
-       .help = "name of a node; repeat it for each",
-       .letter = 'n'},
-      {"nodes-file", &arguments.nodes_file, "file with the nodes' names, one per line"},
-      store_flag(arguments.store),
-      {"test-count", &arguments.test_count,
-       "run the test this many times, or until one is not valid", 1},
-      {"seeds", &arguments.sweep.seeds, "simulate this many seeds on all cores, or until one fails",
-       1},
-      jobs_flag(arguments.jobs),
-      {"keep-going", &arguments.sweep.keep_going, "run all --seeds, even if one fails"},
-      {"no-shrink", &arguments.no_shrink, "do not look for a smaller test if this one fails"}};
-  options.insert(options.end(), own.begin(), own.end());
-  for (const auto& [name, has_value] : jepsen_options)
-    options.push_back(has_value ? Flag{name, &arguments.ignored_value, ""}
-                                : Flag{name, &arguments.ignored_flag, ""});
-  return options;
-}
-
-/// Completes and checks the arguments after parsing.
-void finish(TestArguments& arguments, const std::set<std::string>& given, const Words& for_node) {
-  TestOptions& test = arguments.test;
-  if (!given.contains("seed")) test.seed = std::random_device()() % 1000000;
-  std::ifstream lines(arguments.nodes_file);
-  require(arguments.nodes_file.empty() || lines, "--nodes-file cannot be read");
-  for (std::string line; std::getline(lines, line);)
-    if (const std::string name = trimmed(line); !name.empty()) test.node_names.push_back(name);
-  if (given.contains("node-count")) test.node_names.clear();  // as in Maelstrom
-  if (!test.node_names.empty()) test.node_count = static_cast<int>(test.node_names.size());
-  test.node_arguments = for_node;
-  for (const auto& [name, has_value] : jepsen_options)
-    if (given.contains(name))
-      test.remarks.push_back(
-          fmt::format("--{} does nothing here: it is about Jepsen's machines and log", name));
-  require(!given.contains("seeds") || test.simulate, "--seeds needs --simulate");
-  require(!given.contains("seeds") || !given.contains("test-count"),
-          "--seeds and --test-count exclude each other");
-  require(!arguments.sweep.keep_going || given.contains("seeds"), "--keep-going needs --seeds");
-  require(!given.contains("jobs") || given.contains("seeds"), "--jobs needs --seeds");
-  validate(test);
-  check_given(test, given);
-}
-
-/// Shows messages on standard error. Times count from the first.
-Network::Observer network_log(const TestOptions& options) {
-  return [send = options.log_net_send, receive = options.log_net_recv,
-          first = std::optional<Time>()](const NetworkEvent& event) mutable {
+/// Prints messages to standard error, with times relative to the first message.
+Network::Observer network_log(bool logs_sent, bool logs_received) {
+  return [=, first = std::optional<Time>()](const NetworkEvent& event) mutable {
     first = first.value_or(event.time);
     const bool sent = event.kind == NetworkEvent::Kind::sent;
-    if (sent ? !send : !receive) return;
+    if (sent ? !logs_sent : !logs_received) return;
     const char* what = sent ? "send" : event.kind == NetworkEvent::Kind::lost ? "lost" : "recv";
     std::cerr << fmt::format("{:12.3f} ms {} #{} {}\n", glomers::to_ms(event.time - *first), what,
                              event.message_id, json_text(event.message));
   };
 }
 
-void run_in_store(const TestOptions& options, SavedTest& saved, Store& store) {
+void run_in_store(const TestOptions& test, SavedTest& saved, Store& store) {
   ProgressLine progress;
   Hooks hooks;
-  hooks.node_log = {store.node_logs(), options.log_stderr};
+  hooks.node_log = {store.node_logs(), test.log_stderr};
   hooks.on_progress = [&](const std::string& line) { progress.show(line); };
-  if (options.log_net_send || options.log_net_recv) hooks.on_network_event = network_log(options);
+  if (test.log_net_send || test.log_net_recv)
+    hooks.on_network_event = network_log(test.log_net_send, test.log_net_recv);
   try {
-    saved.run(options, hooks);
+    saved.run(test, hooks);
   } catch (const Interrupted&) {
     progress.clear();
     if (!print_failures(store))
-      std::cout << "what happened until now is in " << store.directory().string() << std::endl;
+      std::cout << "the partial results are in " << store.directory().string() << std::endl;
     throw;
   }
 }
 
-/// Prints the results and where the files are. Returns the exit status.
-int report(SavedTest& saved, Store& store, bool shrinks) {
-  const Results& results = saved.trial().results;
-  std::cout << summary(saved.trial()) << std::flush;
-  if (!results.explanations.empty()) {
-    saved.show_failure(shrinks);
-  } else {
-    saved.show_report();
-    std::cout << "again       " << command_line(saved.trial().options) << std::endl;
-  }
-  if (print_failures(store) || !results.error.empty()) return exit_failure;
-  return exit_status_of(results.verdict);
-}
-
-int run_once(const TestArguments& arguments) {
-  const TestOptions& test = arguments.test;
-  Store store(arguments.store, workload_name(test));
+/// Runs a test, saves it in the store, and prints its results. Returns the exit status.
+int run_once(const TestOptions& test, const RunOptions& options) {
+  Store store(options.store, workload_name(test));
   SavedTest saved(store, store.directory(), command_line(test));
+  const auto report = [&](bool shrinks) {
+    const Results& results = saved.trial().results;
+    std::cout << summary(saved.trial()) << std::flush;
+    saved.show(shrinks);
+    if (print_failures(store) || !results.error.empty()) return exit_failure;
+    return exit_status_of(results.verdict);
+  };
   const auto run = [&] {
     run_in_store(test, saved, store);
-    return report(saved, store, !arguments.no_shrink);
+    return report(!options.no_shrink);
   };
   if (!test.simulate) return run();
-  // In a separate process, because a simulated node may crash or never return from a handler.
+
+  // Use a separate process, because a simulated node may crash or never return from a handler.
   const JobResult job = run_job(run);
   if (job.error.empty()) return job.value;
   saved.record_error(test, job.error);
-  return report(saved, store, false);
+  return report(/*shrinks=*/false);
 }
 
-/// A line for each kind of failure: "failed      seed 24 and 3 more: lost: n1 never got value 1".
-void print(const std::map<std::uint64_t, SweepResult::Failure>& failed) {
-  std::map<std::string, std::vector<std::uint64_t>> seeds;  // by kind
-  for (const auto& [seed, failure] : failed) seeds[failure.kind].push_back(seed);
-  for (const auto& [seed, failure] : failed) {
-    const std::vector<std::uint64_t>& alike = seeds[failure.kind];
-    if (seed != alike.front()) continue;
-    std::cout << "failed      seed " << seed;
-    if (alike.size() > 1) std::cout << " and " << alike.size() - 1 << " more";
-    std::cout << ": " << failure.why << '\n';
-  }
-}
-
-/// Runs the test with many seeds, and shows the first that fails.
-int run_sweep(TestArguments arguments) {
-  TestOptions& test = arguments.test;
-  SweepOptions& options = arguments.sweep;
-  require(test.seed + options.seeds > test.seed, "--seed is too high for so many --seeds");
-  options.processes = process_count(arguments.jobs);
-  SweepResult result;
-  {
-    ProgressLine progress;
-    result = sweep(test, options, [&](const SweepResult& now) {
-      progress.show(fmt::format("{}: {}/{} seeds, {} failed", workload_name(test), now.done(),
-                                options.seeds, now.failed.size()));
-    });
-  }
-  std::cout << fmt::format("{}{} seeds passed, {} failed\n",
-                           result.interrupted ? "interrupted: " : "", result.passed,
-                           result.failed.size());
-  if (const std::size_t count = result.inconclusive.size(); count > 0)
-    std::cout << fmt::format("{} were inconclusive: faults left too little to judge (seeds: {})\n",
-                             count, abbreviate(joined(result.inconclusive, ", ")));
-  for (const std::string& note : notes(test)) std::cout << "note        " << note << '\n';
-  for (const std::string& note : result.notes) std::cout << "note        " << note << '\n';
-  for (const auto& [kind, note] : result.strict_only) std::cout << "note        " << note << '\n';
-  print(result.failed);
-  if (result.interrupted) return exit_interrupted;
-  if (result.failed.empty()) return exit_valid;
-  test.seed = result.failed.begin()->first;
-  show_failed_seed(test, arguments.store, !arguments.no_shrink);
+/// Reruns a seed that failed in a search, to save it and explain the failure.
+int show_failed_seed(const TestOptions& test, const RunOptions& options) {
+  std::cout << "\nseed " << test.seed << ":" << std::endl;
+  if (run_once(test, options) == exit_valid)
+    print_notes({"this seed failed before: the program depends on something besides the seed"});
   return exit_invalid;
+}
+
+/// Runs the test with many seeds, and shows the first one that fails.
+int run_sweep(TestOptions test, SeedLimits limits, const RunOptions& options) {
+  constexpr std::size_t max_listed_failures = 20;
+  require(test.seed + limits.seeds > test.seed, "--seed is too high for this many --seeds");
+  require(!test.log_net_send && !test.log_net_recv && !test.log_stderr,
+          "the --log-... options cannot be combined with --seeds");
+  limits.processes = static_cast<unsigned>(options.jobs);
+  ProgressLine progress;
+  const SeedResults results = sweep(test, limits, [&](const SeedResults& now) {
+    progress.show(fmt::format("{}: {}/{} seeds, {} failed", workload_name(test), now.done(),
+                              limits.seeds, now.failed.size()));
+  });
+  progress.clear();
+
+  std::cout << fmt::format("{}{} seeds passed, {} failed\n",
+                           results.interrupted ? "interrupted: " : "", results.passed,
+                           results.failed.size());
+  if (const auto& seeds = results.inconclusive; !seeds.empty())
+    std::cout << fmt::format("{} were inconclusive: too few operations succeeded (seeds: {})\n",
+                             seeds.size(), abbreviate(joined(seeds, ", ")));
+  print_notes(notes(test));
+  print_notes(results.notes);
+  for (const auto& [kind, note] : results.strict_only) print_notes({note});
+  std::size_t listed = 0;
+  for (const auto& [seed, cause] : results.failed)
+    if (++listed <= max_listed_failures)
+      std::cout << "failed      seed " << seed << ": " << cause << '\n';
+
+  if (results.interrupted) return exit_interrupted;
+  if (results.failed.empty()) return exit_valid;
+  test.seed = results.failed.begin()->first;
+  return show_failed_seed(test, options);
+}
+
+/// Appends the non-blank lines of a file to `names`.
+void read_node_names(const std::string& file, Words& names) {
+  std::ifstream lines(file);
+  require(lines.is_open(), "--nodes-file cannot be read");
+  for (std::string line; std::getline(lines, line);)
+    if (const std::string name = trimmed(line); !name.empty()) names.push_back(name);
+}
+
+/// Replaces the word "default" with the default faults, and sorts the list as --help does.
+Words expand_faults(const Words& given) {
+  Words faults = fault_names();
+  std::erase_if(faults, [&](const std::string& fault) {
+    return !contains(given, fault) &&
+           !(contains(given, "default") && contains(default_fuzz_faults(), fault));
+  });
+  return faults;
+}
+
+/// Returns the model that the node declares. Failing that, registers get the model that the Gossip
+/// Glomers require, and lists get Maelstrom's default.
+Words default_fuzz_models(const TestOptions& test) {
+  const auto declared = declared_guarantees(test);
+  if (declared && !declared->consistency_model.empty()) return {declared->consistency_model};
+  return {test.workload == "txn-rw-register" ? "read-committed" : "strict-serializable"};
+}
+
+void print_coverage(const Coverage& coverage) {
+  std::cout << fmt::format(
+      "covered     {:.0f} s of load on {} nodes: {} operations ({} succeeded), {} messages\n",
+      coverage.load_s, joined(coverage.node_counts, ", "), coverage.operations,
+      coverage.ok_operations, coverage.messages);
+  Words counts, untried;
+  for (const std::string& fault : fault_names()) {
+    if (coverage.faults.contains(fault))
+      counts.push_back(fmt::format("{} {}", coverage.faults.at(fault), fault));
+    else
+      untried.push_back(fault);
+  }
+  if (!counts.empty()) std::cout << "faults      " << joined(counts, ", ") << '\n';
+  if (!untried.empty()) std::cout << "not tried   " << joined(untried, ", ") << '\n';
+}
+
+int run_fuzz(const FuzzOptions& tests, SeedLimits limits, const RunOptions& options) {
+  const TestOptions& base = tests.base;
+  limits.processes = static_cast<unsigned>(options.jobs);
+  ProgressLine progress;
+  const SeedResults results = fuzz(tests, limits, [&](const SeedResults& now) {
+    progress.show(fmt::format("{}: {} tests passed, {} operations", workload_name(base), now.passed,
+                              now.coverage.operations));
+  });
+  progress.clear();
+
+  std::cout << fmt::format("tests       {} passed, {} inconclusive, {} failed, from seed {} on{}\n",
+                           results.passed, results.inconclusive.size(), results.failed.size(),
+                           base.seed, results.interrupted ? " (interrupted)" : "");
+  if (results.failed.empty() && results.passed > 0) {
+    print_coverage(results.coverage);
+    if (workload_kind(base.workload).has_transactions)
+      std::cout << "checked     " << joined(base.consistency_models, ", ") << '\n';
+    print_notes(notes(base));
+    print_notes(results.notes);
+  }
+
+  if (results.interrupted) return exit_interrupted;
+  if (!results.failed.empty())
+    return show_failed_seed(draw_fuzz_test(tests, results.failed.begin()->first), options);
+  if (is_conclusive(results.passed, results.inconclusive.size())) return exit_valid;
+  std::cout << "verdict     unknown: too many tests were inconclusive. Choose fewer faults with "
+               "--nemesis\n";
+  return exit_unknown;
 }
 
 }  // namespace
 
-void show_failed_seed(const TestOptions& test, const std::string& store, bool shrinks) {
-  TestArguments arguments;
-  arguments.test = test;
-  arguments.store = store;
-  arguments.no_shrink = !shrinks;
-  std::cout << "\nseed " << test.seed << ":" << std::endl;
-  if (run_once(arguments) == exit_valid)
-    std::cout
-        << "note        it failed before: the program depends on something besides the seed\n";
+int test_command(const Arguments& line) {
+  TestOptions test;
+  RunOptions options;
+  SeedLimits limits;
+  std::string nodes_file;
+  int test_count = 1;
+  const std::vector<Flag> own = {
+      {.name = "node",
+       .variable = &test.node_names,
+       .help = "name of a node; may be repeated",
+       .letter = 'n'},
+      {"nodes-file", &nodes_file, "file with one node name per line"},
+      {"test-count", &test_count, "run the test this many times, or until it is not valid", 1},
+      {"seeds", &limits.seeds, "simulate this many seeds, or until one fails", 1},
+      {"keep-going", &limits.keep_going, "run all --seeds, even if one fails"}};
+  // Command lines for Maelstrom may contain Jepsen's options for remote machines and logging.
+  std::string text;
+  bool is_set = false;
+  const std::vector<Flag> ignored = {{"username", &text, ""},
+                                     {"password", &text, ""},
+                                     {"ssh-private-key", &text, ""},
+                                     {"no-ssh", &is_set, ""},
+                                     {"logging-json", &is_set, ""},
+                                     {"leave-db-running", &is_set, ""},
+                                     {"strict-host-key-checking", &is_set, ""}};
+  const auto given = line.parse(concatenated({test_flags(test), own, options.flags(), ignored}));
+
+  if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000;
+  if (!nodes_file.empty()) read_node_names(nodes_file, test.node_names);
+  if (given.contains("node-count")) test.node_names.clear();  // as in Maelstrom
+  if (!test.node_names.empty()) test.node_count = static_cast<int>(test.node_names.size());
+  test.node_arguments = line.for_node;
+  for (const Flag& flag : ignored)
+    if (given.contains(flag.name))
+      test.remarks.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
+
+  const bool has_seeds = given.contains("seeds");
+  require(!has_seeds || test.simulate, "--seeds needs --simulate");
+  require(!has_seeds || !given.contains("test-count"),
+          "--seeds and --test-count exclude each other");
+  require(has_seeds || !limits.keep_going, "--keep-going needs --seeds");
+  require(has_seeds || !given.contains("jobs"), "--jobs needs --seeds");
+  validate(test);
+  check_given(test, given);
+
+  catch_interrupts();
+  if (limits.seeds > 1) return run_sweep(test, limits, options);
+  std::signal(SIGXFSZ, SIG_IGN);  // treat a file that grows too large like a full disk
+  int status = exit_valid;
+  for (int i = 0; i < test_count && status == exit_valid; ++i, ++test.seed)
+    status = run_once(test, options);
+  return status;
 }
 
-int test_command(const Arguments& line) {
-  TestArguments arguments;
-  finish(arguments, line.parse(options_of(arguments)), line.for_node);
-  TestOptions& test = arguments.test;
+int fuzz_command(const Arguments& line) {
+  FuzzOptions tests;
+  TestOptions& test = tests.base;
+  test.faults = {"default"};
+  test.consistency_models.clear();
+  RunOptions options;
+  SeedLimits limits = {.seeds = 0, .time_s = 60};
+  int node_count = 0;
+  Words faults = fault_names();
+  faults.insert(faults.begin(), "default");
+  std::vector<Flag> shared =
+      test_flags(test, {"workload", "bin", "crash-tolerance", "consistency-models"});
+  shared.back().help =
+      "models that transactions must satisfy, comma-separated (default: what the node declares, or "
+      "else read-committed for txn-rw-register and strict-serializable for txn-list-append)";
+  const std::vector<Flag> own = {
+      {.name = "nemesis",
+       .variable = &test.faults,
+       .help = fmt::format(
+           "faults that the node should survive, comma-separated. `default` means {}. Values",
+           joined(default_fuzz_faults(), ", ")),
+       .choices = faults},
+      {"time", &limits.time_s, "stop after this many seconds; --seeds disables the default", 0.001},
+      {"seeds", &limits.seeds, "stop after this many tests", 1},
+      {"seed", &test.seed, "seed of the first test (default: random)", 0, 0x1p63},
+      {"node-count", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
+  const auto given = line.parse(concatenated({shared, own, options.flags()}));
+
+  if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000'000;
+  if (given.contains("seeds") && !given.contains("time")) limits.time_s = 0;
+  if (!given.contains("seeds")) limits.seeds = UINT32_MAX;
+  if (node_count > 0) tests.node_count = test.node_count = node_count;
+  test.simulate = test.strict = true;
+  test.node_arguments = line.for_node;
+  const Words named = std::exchange(test.faults, expand_faults(test.faults));
+  if (node_count == 1)
+    for (const std::string& fault : faults_with(FaultKind::between_nodes, test.faults)) {
+      require(!contains(named, fault), "--nemesis " + fault + " needs at least two nodes");
+      std::erase(test.faults, fault);
+    }
+  if (test.consistency_models.empty()) test.consistency_models = default_fuzz_models(test);
+  validate(test);
+
   catch_interrupts();
-  if (arguments.sweep.seeds > 1) {
-    require(!test.log_net_send && !test.log_net_recv && !test.log_stderr,
-            "--log-... shows a single test, so it excludes --seeds");
-    return run_sweep(arguments);
-  }
-  std::signal(SIGXFSZ, SIG_IGN);  // a file that grows too large is an error like a full disk
-  int status = exit_valid;
-  for (int i = 0; i < arguments.test_count && status == exit_valid; ++i, ++test.seed)
-    status = run_once(arguments);
-  return status;
+  return run_fuzz(tests, limits, options);
 }
 
 }  // namespace eddy

@@ -1,13 +1,10 @@
-#include "tests/eddy/search/fuzz.hpp"
+// Generates the tests of `eddy fuzz`.
 
 #include <algorithm>
-#include <chrono>
 #include <initializer_list>
 
 #include "tests/eddy/check/faults.hpp"
-#include "tests/eddy/check/text.hpp"
-#include "tests/eddy/run/run.hpp"
-#include "tests/eddy/search/process_pool.hpp"
+#include "tests/eddy/search/seeds.hpp"
 
 namespace eddy {
 namespace {
@@ -37,32 +34,6 @@ void draw_fuzz_workload(TestOptions& test, Random& random) {
     test.topology = one_of({"grid", "line", "tree", "total"}, random);
   if (has_transactions || test.workload == "kafka") test.key_count = one_of({1, 3, 10}, random);
   if (has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
-}
-
-/// Runs a test in a worker process. Returns "failed", "inconclusive", or what the test has covered.
-Json run_fuzz_test(const TestOptions& test) {
-  const Trial trial = run_trial(test);
-  if (!trial.results.passed()) return trial.results.is_inconclusive() ? "inconclusive" : "failed";
-  Words faults;
-  for (const FaultSpan& span : effective_faults(trial)) faults.push_back(span.kind->name);
-  return {{"load_s", glomers::to_ms(trial.main_phase) / 1000},
-          {"operations", trial.traffic.operations},
-          {"ok", sum_of(trial.results.stats).ok},
-          {"messages", trial.traffic.clients.sent + trial.traffic.servers.sent},
-          {"nodes", test.node_count},
-          {"faults", faults},
-          {"notes", trial.node_notes}};
-}
-
-void add_coverage(const Json& covered, FuzzResult& result) {
-  ++result.passed;
-  result.load_s += covered["load_s"].get<double>();
-  result.operations += covered["operations"].get<std::uint64_t>();
-  result.ok_operations += covered["ok"].get<std::uint64_t>();
-  result.messages += covered["messages"].get<std::uint64_t>();
-  result.node_counts.insert(covered["nodes"].get<int>());
-  for (const Json& fault : covered["faults"]) ++result.faults[fault.get<std::string>()];
-  if (result.notes.empty()) result.notes = covered["notes"].get<Words>();
 }
 
 }  // namespace
@@ -107,34 +78,6 @@ TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
   if (contains(test.faults, "duplicate")) test.p_duplicate = one_of({0.1, 0.5}, random);
   draw_fuzz_workload(test, random);
   return test;
-}
-
-FuzzResult fuzz(const FuzzOptions& options,
-                const std::function<void(const FuzzResult&)>& on_progress) {
-  using Clock = std::chrono::steady_clock;
-  const Clock::time_point started = Clock::now();
-  const std::uint64_t first_seed = options.base.seed;
-  FuzzResult result;
-  const auto run = [&](std::uint64_t number) {
-    return run_fuzz_test(draw_fuzz_test(options, first_seed + number));
-  };
-  const auto count = [&](std::uint64_t number, const JobResult& job) {
-    if (job.value.is_object())
-      add_coverage(job.value, result);
-    else if (job.value == "inconclusive")
-      ++result.inconclusive;
-    else
-      result.failed_seed = first_seed + number;
-    on_progress(result);
-    const double elapsed_s = std::chrono::duration<double>(Clock::now() - started).count();
-    return !result.failed_seed && (options.time_s == 0 || elapsed_s < options.time_s);
-  };
-  try {
-    run_jobs(options.seeds, options.processes, run, count, [&] { on_progress(result); });
-  } catch (const Interrupted&) {
-    result.interrupted = true;
-  }
-  return result;
 }
 
 }  // namespace eddy

@@ -256,7 +256,7 @@ TEST_CASE("many seeds can be run, even if each of them ends the process") {
   CHECK(contains(eddy.output(), "10 seeds passed, 0 failed"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 6 --keep-going -- --bug exit") == 1);
   CHECK(contains(eddy.output(), "0 seeds passed, 6 failed"));
-  CHECK(contains(eddy.output(), "seed 1 and 5 more: the node's program ended the process"));
+  CHECK(contains(eddy.output(), "seed 6: the node's program ended the process"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --no-shrink -- --bug wrong-echo") == 1);
   CHECK_FALSE(contains(eddy.output(), "smallest"));
 }

@@ -4,7 +4,7 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
-#include "tests/eddy/search/fuzz.hpp"
+#include "tests/eddy/search/seeds.hpp"
 
 using namespace eddy;
 
@@ -67,12 +67,6 @@ TEST_CASE("fuzz does not count faults without effect as covered") {
 }
 
 TEST_CASE("fuzz tolerates only a few inconclusive tests") {
-  const auto is_conclusive = [](unsigned passed, unsigned inconclusive) {
-    FuzzResult result;
-    result.passed = passed;
-    result.inconclusive = inconclusive;
-    return result.is_conclusive();
-  };
   CHECK(is_conclusive(7, 3));
   CHECK(is_conclusive(900, 100));
   CHECK_FALSE(is_conclusive(0, 1));

@@ -12,7 +12,7 @@
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
-#include "tests/eddy/search/sweep.hpp"
+#include "tests/eddy/search/seeds.hpp"
 
 using namespace eddy;
 
@@ -75,7 +75,7 @@ void find_bugs(const fs::path& bin) {
   threads.node_arguments = {"two-threads"};
   for (const TestOptions& test : {once, counter, early, threads}) {
     INFO(test.bin << ' ' << test.node_arguments[0]);
-    const SweepResult found = sweep(test, {50, false, processor_count()}, [](const auto&) {});
+    const SeedResults found = sweep(test, {50, false, processor_count()}, [](const auto&) {});
     CHECK(found.failed.size() == 1);
   }
 }
@@ -126,10 +126,10 @@ TEST_CASE("a power failure takes what was not synced", "[.slow]") {
       options.faults = {fault};
       std::istringstream words(how);
       for (std::string word; words >> word;) options.node_arguments.push_back(word);
-      const SweepResult found = sweep(options, {20, false, processor_count()}, [](const auto&) {});
+      const SeedResults found = sweep(options, {20, false, processor_count()}, [](const auto&) {});
       // In some seeds the only node is dead for most of the load.
       const bool has_failed = std::ranges::any_of(
-          found.failed, [](const auto& seed) { return seed.second.kind != "inconclusive"; });
+          found.failed, [](const auto& seed) { return !seed.second.starts_with("inconclusive"); });
       CHECK(has_failed == (loses && options.faults[0] == "power-failure"));
       if (!has_failed) CHECK(found.passed >= 10);
     }
@@ -192,7 +192,7 @@ TEST_CASE("a sweep that passes says if its seeds may not repeat") {
   options.time_limit_s = 1;
   options.node_arguments = {"-c", "head /proc/sys/kernel/random/uuid >&2; exec $0",
                             PROGRAMS "/node.py"};
-  const SweepResult found = sweep(options, {2}, [](const auto&) {});
+  const SeedResults found = sweep(options, {2}, [](const auto&) {});
   CHECK(found.passed == 2);
   CHECK(found.notes.size() == 1);
 }

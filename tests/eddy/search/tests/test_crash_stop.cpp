@@ -78,7 +78,7 @@ TEST_CASE("a loss by a crash shrinks to a few operations") {
   TestOptions options = crash_stop_test("broadcast", "durable");
   options.faults = {"crash-stop", "duplicate"};
   REQUIRE(find_loss(options));
-  const TestOptions smallest = shrink(options, run_trial(options), [](const std::string&) {});
+  const TestOptions smallest = shrink(run_trial(options), [](const std::string&) {});
   CHECK(smallest.faults == Words{"crash-stop"});
   CHECK(smallest.operations.value().size() <= 2);
 }

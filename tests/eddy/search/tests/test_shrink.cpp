@@ -43,9 +43,9 @@ struct Shrunk {
 Shrunk shrunk(const TestOptions& options) {
   const Trial before = run_trial(options);
   Shrunk result;
-  result.test = shrink(options, before, [](const std::string&) {});
+  result.test = shrink(before, [](const std::string&) {});
   result.trial = run_trial(result.test);
-  result.operations = operations_done(result.test, result.trial.history).size();
+  result.operations = operations_done(result.trial).size();
   INFO(summary(result.trial.results));
   CHECK(result.trial.results.fails_like(before.results));
   return result;
@@ -91,7 +91,7 @@ TEST_CASE("shrinking first cuts the test at the witness, and then keeps only its
   const Trial failed = run_trial(options);
   bool was_raised = false;
   catch_interrupts();
-  const TestOptions cut = shrink(options, failed, [&](const std::string& progress) {
+  const TestOptions cut = shrink(failed, [&](const std::string& progress) {
     if (contains(progress, "trial 3,") && !std::exchange(was_raised, true)) raise(SIGINT);
   });
   clear_interrupt();
@@ -128,7 +128,7 @@ TEST_CASE("shrinking stops when it has done the allowed work") {
   const TestOptions options = failing("broadcast", "dropped-value");
   std::set<std::string> trials;  // their lines of progress
   const auto count = [&](const std::string& line) { trials.insert(line); };
-  const TestOptions smallest = shrink(options, run_trial(options), count, 5000);
+  const TestOptions smallest = shrink(run_trial(options), count, 5000);
   CHECK((!trials.empty() && trials.size() <= 5));
   CHECK(run_trial(smallest).results.verdict == Verdict::invalid);
 }
@@ -142,7 +142,7 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   options.faults = {"partition"};
   std::set<std::string> trials;  // their lines of progress
   const TestOptions smallest =
-      shrink(options, run_trial(options), [&](const std::string& line) { trials.insert(line); });
+      shrink(run_trial(options), [&](const std::string& line) { trials.insert(line); });
   CHECK(smallest.operations->size() == 1);
   CHECK(run_trial(smallest).results.explanations.at(0).kind == "lost");
   CHECK(trials.size() <= 20);
@@ -170,12 +170,11 @@ TEST_CASE("an interrupt ends shrinking, and the smallest test so far stays") {
   const TestOptions options = failing("broadcast", "dropped-value");
   const Trial failed = run_trial(options);
   catch_interrupts();
-  const TestOptions smallest = shrink(options, failed, [](const std::string& progress) {
+  const TestOptions smallest = shrink(failed, [](const std::string& progress) {
     if (contains(progress, "trial 5,")) raise(SIGINT);
   });
   CHECK(clear_interrupt());
-  CHECK(operations_done(smallest, run_trial(smallest).history).size() <
-        operations_done(options, failed.history).size());
+  CHECK(operations_done(run_trial(smallest)).size() < operations_done(failed).size());
 }
 
 TEST_CASE("a timeline has operations and messages in the order of time") {

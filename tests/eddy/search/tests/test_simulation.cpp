@@ -7,7 +7,7 @@
 #include "tests/eddy/cluster/nemesis.hpp"
 #include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/run/run.hpp"
-#include "tests/eddy/search/sweep.hpp"
+#include "tests/eddy/search/seeds.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
 using namespace eddy;
@@ -39,8 +39,8 @@ std::string history_text(const TestOptions& options) {
   return to_jsonl(run_trial(options).history);
 }
 
-SweepResult run_seeds(const TestOptions& options, const SweepOptions& sweep_options) {
-  return sweep(options, sweep_options, [](const SweepResult&) {});
+SeedResults run_seeds(const TestOptions& options, const SeedLimits& limits) {
+  return sweep(options, limits, [](const SeedResults&) {});
 }
 
 }  // namespace
@@ -225,10 +225,10 @@ TEST_CASE("nodes that differ in the end are a failure") {
 TEST_CASE("a sweep collects the seeds that fail") {
   CHECK(run_seeds(broken("echo", "none"), {.seeds = 20, .processes = 2}).passed == 20);
   const TestOptions bad = broken("echo", "wrong-echo");
-  const SweepResult all = run_seeds(bad, {.seeds = 4, .keep_going = true, .processes = 2});
+  const SeedResults all = run_seeds(bad, {.seeds = 4, .keep_going = true, .processes = 2});
   CHECK(all.failed.size() == 4);
-  CHECK(all.failed.at(3).kind == "echo");
-  const SweepResult first = run_seeds(bad, {.seeds = 1000, .processes = 2});
+  CHECK(all.failed.at(3).starts_with("echo"));
+  const SeedResults first = run_seeds(bad, {.seeds = 1000, .processes = 2});
   CHECK((!first.failed.empty() && first.failed.size() < 10));
 }
 
@@ -238,20 +238,20 @@ TEST_CASE("a sweep tolerates only a few seeds whose faults left nothing to judge
   paused.time_limit_s = 2;
   paused.faults = {"pause"};
   paused.nemesis_interval_s = 30;
-  const SweepResult many = run_seeds(paused, {.seeds = 40, .processes = 2});
+  const SeedResults many = run_seeds(paused, {.seeds = 40, .processes = 2});
   CHECK(many.passed > 0);
   REQUIRE(many.failed.size() > 10);
-  CHECK(many.failed.begin()->second.kind == "inconclusive");
+  CHECK(many.failed.begin()->second.starts_with("inconclusive"));
 
   while (!many.failed.contains(paused.seed) || many.failed.contains(paused.seed + 1)) ++paused.seed;
-  const SweepResult one = run_seeds(paused, {.seeds = 2});
-  CHECK(one.inconclusive == std::vector{paused.seed});
+  const SeedResults one = run_seeds(paused, {.seeds = 2});
+  CHECK(one.inconclusive == std::set{paused.seed});
   CHECK(one.failed.empty());
   CHECK(run_seeds(paused, {.seeds = 1}).failed.size() == 1);
 }
 
 TEST_CASE("a sweep that passes names the mistakes that --strict would count") {
-  const SweepResult result = run_seeds(broken("broadcast", "garbage-read"), {.seeds = 2});
+  const SeedResults result = run_seeds(broken("broadcast", "garbage-read"), {.seeds = 2});
   CHECK(result.passed == 2);
   CHECK(result.strict_only.contains("never-broadcast"));
 }
