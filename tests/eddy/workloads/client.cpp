@@ -7,7 +7,7 @@
 namespace eddy {
 namespace {
 
-/// The end of an operation whose request got an error or no reply. The history records that as
+/// Completes an operation whose request got an error or no reply. The history records the error as
 /// [name, text] or "net-timeout".
 Completion completion_of(const RpcResult& result, OnError on_error, const Json& value) {
   const glomers::RpcError& error = *result.error;

@@ -16,7 +16,7 @@ namespace eddy {
 
 using glomers::RpcResult;
 
-/// An operation for a client to carry out.
+/// An operation for a client to perform.
 struct Invocation {
   std::string f;  ///< its name in the history: "read"
   Json value = nullptr;
@@ -24,7 +24,7 @@ struct Invocation {
   bool seek_to_beginning = false;  ///< marked in the history; for kafka
 };
 
-/// How an operation ended.
+/// The outcome of an operation.
 struct Completion {
   OpType type = OpType::ok;    ///< ok, fail or info
   Json value;                  ///< as the history records it
@@ -64,8 +64,8 @@ bool is_list_of(const Json& json) {
   return shape::list.matches(json) && std::all_of(json.begin(), json.end(), matches);
 }
 
-/// What a reply must look like: this type, all of these fields and, unless `has_more`, no other
-/// field except msg_id and in_reply_to.
+/// A reply must have this type and all of these fields. Unless `has_more` is set, the only other
+/// fields allowed are msg_id and in_reply_to.
 struct ReplySchema {
   struct Field {
     std::string name;
@@ -80,7 +80,7 @@ struct ReplySchema {
 /// Why a reply does not match its schema.
 struct SchemaError {
   std::string reason;  ///< "field 'value' must be a list"
-  std::string got;     ///< the reply, cut short
+  std::string got;     ///< the reply, abbreviated
 
   std::string text() const { return fmt::format("malformed reply: {}, got {}", reason, got); }
 };
@@ -88,7 +88,7 @@ struct SchemaError {
 /// Returns nothing if the reply matches the schema.
 std::optional<SchemaError> find_schema_error(const Json& reply, const ReplySchema& schema);
 
-/// How an operation ends if its request gets an error or no reply.
+/// How an operation completes if its request gets an error or no reply.
 enum class OnError {
   fail_if_definite,  ///< as fail if the error is definite, otherwise as info
   always_fail,       ///< for an operation that changes nothing
@@ -103,19 +103,18 @@ struct Request {
 
 using Done = std::function<void(Completion)>;
 
-/// Carries out an operation with requests to a node, and calls `done` once, immediately or later.
+/// Performs an operation with requests to a node, and calls `done` once, immediately or later.
 using Client = std::function<void(const Invocation&, ClientPort&, Done done)>;
 
-/// Sends the request of an operation, and ends the operation:
-/// - after a reply that matches the schema as ok. Its value is that of the reply's first field or,
-///   if the schema has no fields, that of the invocation. With `on_reply`, this function ends the
-///   operation instead: it must call `done`.
-/// - after an error as `on_error` says;
-/// - after a malformed reply as info, with the error [malformed_reply, reason, got].
+/// Sends the request of an operation, and completes the operation:
+/// - as ok if the reply matches the schema, with the value of the schema's first field, or with the
+///   invocation's value if the schema has no fields. If `on_reply` is set, it must do this instead;
+/// - as `on_error` specifies after an error or a timeout;
+/// - as info after a malformed reply, with the error [malformed_reply, reason, got].
 void call(ClientPort& port, const Invocation& invocation, Request request, Done done,
           std::function<void(const Json& reply)> on_reply = nullptr);
 
-/// Sends the requests one after the other, and calls back with the first error, if there is one. A
+/// Sends the requests one at a time, and calls back with the first error, if any. A
 /// schema without a type accepts any reply.
 void set_up(ClientPort& port, std::span<const Request> requests,
             const std::function<void(std::optional<std::string> error)>& done);

@@ -41,7 +41,7 @@ Invocation poll_invocation() {
 }
 
 /// A producer and consumer. Each poll continues where the last one ended, and commits the offsets
-/// that it reached. A crash sends nothing and ends as info, so that a new client takes over.
+/// that it reached. A crash sends nothing and completes as info, so that a new client takes over.
 class KafkaClient {
  public:
   void operator()(const Invocation& invocation, ClientPort& port, Done done) {
@@ -92,7 +92,7 @@ class KafkaClient {
   }
 
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
-  /// offset: Maelstrom's client asks for it, too, but never finds it in the reply.
+  /// offset: Maelstrom's client also requests that offset, but never finds it in the reply.
   void assign(const Invocation& invocation, ClientPort& port, Done done) {
     const auto finish = [this, keys = invocation.value, done](const Json& committed) {
       Offsets assigned;
@@ -114,7 +114,7 @@ class KafkaClient {
   Offsets next_offsets_;  ///< where the next poll begins, for each assigned key
 };
 
-/// Removes the key if this offset is not below its own.
+/// Removes the key from `offsets` if its offset has been reached.
 void remove_reached(Offsets& offsets, const std::string& key, std::int64_t reached) {
   const auto found = offsets.find(key);
   if (found != offsets.end() && found->second <= reached) offsets.erase(found);
@@ -133,7 +133,8 @@ class KafkaGenerator {
         p_assign_(options.strict ? 1.0 / 6 : 1.0 / 64),
         pool_(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key) {}
 
-  /// Sends and polls in equal parts. Now and then an operation is preceded by an assign of its key.
+  /// Generates sends and polls in equal parts. Occasionally an operation is preceded by an assign
+  /// of its key.
   Invocation next(int /*thread*/, Random& random) {
     if (!upcoming_) upcoming_ = pool_.next(random);
     const std::string key = std::to_string(upcoming_->key);
@@ -199,8 +200,8 @@ class KafkaGenerator {
   double p_assign_;
   KeyPool pool_;
   std::optional<KeyPool::Access> upcoming_;
-  Offsets highest_;                    ///< sent or polled, of every key
-  Offsets unpolled_;                   ///< sent, of the keys that no poll has read that far
+  Offsets highest_;                    ///< the highest offset sent or polled
+  Offsets unpolled_;                   ///< the highest offset sent, if no poll has returned it
   std::map<int, Consumer> consumers_;  ///< by thread
 };
 

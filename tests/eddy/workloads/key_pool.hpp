@@ -13,13 +13,13 @@ namespace eddy {
 
 /// Draws reads and writes of keys like Elle's generator wr-txns. Each key of the pool is drawn
 /// twice as often as the one before it. The values written to a key are 1, 2, 3, ...; after
-/// `max_writes` of them a new key takes its place.
+/// `max_writes` writes, a new key replaces it.
 class KeyPool {
  public:
   struct Access {
     bool is_write = false;
     std::int64_t key = 0;
-    std::int64_t value = 0;  ///< of a write
+    std::int64_t value = 0;  ///< only for a write
   };
 
   /// Starts with the keys 0 to key_count - 1. Both numbers must be positive.
@@ -53,7 +53,7 @@ class KeyPool {
   std::vector<std::int64_t> keys_;
   std::int64_t next_key_;
   std::int64_t max_writes_;
-  std::map<std::int64_t, std::int64_t> written_;  ///< by key: the last value
+  std::map<std::int64_t, std::int64_t> written_;  ///< the last value of each key
 };
 
 }  // namespace eddy

@@ -3,13 +3,16 @@
 #include <set>
 #include <stdexcept>
 
-#include "tests/eddy/workloads/strict_generator.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 namespace {
 
-/// The value of an operation is [key, value]; that of a cas is [key, [from, to]].
+/// The value of an operation is [key, value], or [key, [from, to]] for a cas.
+Invocation kv_operation(const char* f, const Json& key, const Json& value = nullptr) {
+  return {f, Json::array({key, value})};
+}
+
 void lin_kv_client(const Invocation& invocation, ClientPort& port, Done done) {
   const Json& key = invocation.value.at(0);
   const Json& value = invocation.value.at(1);
@@ -45,14 +48,14 @@ class LinKvGenerator {
   Invocation next(int thread, Random& random) {
     constexpr std::uint64_t values = 5;
     const std::int64_t key = group_of(thread).key;
-    if (thread < node_count_) return {"read", Json::array({key, nullptr})};
+    if (thread < node_count_) return kv_operation("read", key);
     const std::uint64_t value = random.below(values);
-    if (random.below(3) == 0) return {"write", Json::array({key, value})};
-    return {"cas", Json::array({key, Json::array({value, random.below(values)})})};
+    if (random.below(3) == 0) return kv_operation("write", key, value);
+    return kv_operation("cas", key, Json::array({value, random.below(values)}));
   }
 
   /// After an operation with an unknown outcome, its thread continues as another process. The more
-  /// processes have used a key, the harder it is to judge, so the group soon gets a new one.
+  /// processes have used a key, the harder it is to check, so the group soon gets a new key.
   void observe(const Op& op) {
     constexpr int max_processes = 20;
     if (op.type != OpType::info) return;
@@ -64,7 +67,7 @@ class LinKvGenerator {
  private:
   struct Group {
     std::int64_t key = 0;
-    int processes = 0;  ///< that have used the key
+    int processes = 0;  ///< how many have used the key
   };
 
   Group& group_of(int thread) {
@@ -75,6 +78,88 @@ class LinKvGenerator {
   int concurrency_;
   std::int64_t next_key_ = 0;
   std::vector<Group> groups_;
+};
+
+/// The generator of strict tests. Maelstrom's generator hides most wrong states: with five values,
+/// a few writes with unknown outcomes explain any read, and a blind write repairs a replica that
+/// has diverged. Here each value is written once, and nearly every change is a cas from the last
+/// value seen. A replica that misses one link of this chain stays wrong until a client reads it.
+class StrictKvGenerator {
+ public:
+  explicit StrictKvGenerator(const WorkloadOptions& options)
+      : node_count_(static_cast<int>(options.nodes.size())) {
+    while (next_key_ < std::max(2, options.concurrency / 20)) active_.push_back(next_key_++);
+  }
+
+  /// Draws the same numbers regardless of the replies, so that shrinking can omit operations.
+  Invocation next(int /*thread*/, Random& random) {
+    std::int64_t& active = active_[random.below(active_.size())];
+    const auto any_key = random.below(static_cast<std::uint64_t>(next_key_));
+    const auto kind = random.below(8);
+    const std::int64_t value = next_value_++;
+    if (kind == 0) return kv_operation("read", any_key);
+    if (kind < 4) return kv_operation("read", active);
+
+    if (!keys_[active].can_change()) active = next_key_++;
+    const Key& key = keys_[active];
+    // Only odd keys get blind writes, which expose a write that is applied twice.
+    const bool is_blind = kind == 4 && active % 2 == 1 && key.can_write();
+    if (key.value.is_null() || is_blind) return kv_operation("write", active, value);
+    return kv_operation("cas", active, Json::array({key.value, value}));
+  }
+
+  void observe(const Op& op) {
+    if (op.type == OpType::info) return;
+    Key& key = keys_[op.value[0]];
+    const int change = op.type == OpType::invoke ? 1 : -1;
+    if (op.f == "write") key.uncertain_writes += change;
+    if (op.f == "cas") key.uncertain_cas += change;
+    if (op.type != OpType::ok) return;
+    succeeded_.insert(op.f);
+    key.value = op.f == "cas" ? op.value[1][1] : op.value[1];
+  }
+
+  /// One client of each node reads every key. If some type of operation has never succeeded, the
+  /// client also runs each type on a new key.
+  std::optional<FinalStep> next_final(int thread, Random& random) {
+    if (thread >= node_count_) return std::nullopt;
+    FinalGenerator& next = finals_[thread];
+    if (!next) next = each_thread(final_operations());
+    return next(thread, random);
+  }
+
+ private:
+  struct Key {
+    Json value = nullptr;  ///< the last value that a client has seen
+    // Operations that are in flight or have unknown outcomes.
+    int uncertain_writes = 0;
+    int uncertain_cas = 0;
+
+    // These limits keep the search for a linearization fast.
+    bool can_write() const { return uncertain_writes < 4; }
+    bool can_change() const { return uncertain_cas < 100 && (!value.is_null() || can_write()); }
+  };
+
+  std::vector<Invocation> final_operations() {
+    std::vector<Invocation> operations;
+    for (const auto& [name, key] : keys_) operations.push_back(kv_operation("read", name));
+    if (succeeded_.size() < 3) {
+      const std::int64_t key = next_key_++, first = next_value_++;
+      operations.push_back(kv_operation("write", key, first));
+      operations.push_back(kv_operation("cas", key, Json::array({first, next_value_++})));
+      operations.push_back(kv_operation("read", key));
+    }
+    for (Invocation& operation : operations) operation.final = true;
+    return operations;
+  }
+
+  int node_count_;
+  std::vector<std::int64_t> active_;  ///< the keys that are being changed
+  std::int64_t next_key_ = 0;
+  std::int64_t next_value_ = 0;
+  std::map<Json, Key> keys_;
+  std::set<std::string> succeeded_;       ///< the types of operations that have succeeded
+  std::map<int, FinalGenerator> finals_;  ///< by thread
 };
 
 template <class Generator>

@@ -1,5 +1,4 @@
-// A workload of one's own: a program in any language, which prints requests and checks histories.
-// WORKLOADS.md describes it.
+// Custom workloads: a program in any language prints requests and checks histories.
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -25,7 +24,7 @@ namespace {
 
 using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
-/// A file without a name that has this text, and is read from its beginning.
+/// Returns an anonymous file that contains the text, positioned at its start.
 File temporary_file(const std::string& text) {
   File file(std::tmpfile(), std::fclose);
   if (!file || std::fwrite(text.data(), 1, text.size(), file.get()) < text.size() ||
@@ -37,26 +36,20 @@ File temporary_file(const std::string& text) {
 
 /// A pipe from a program, and the text that has been read from it.
 struct ProgramOutput {
-  ProgramOutput() = default;
   ~ProgramOutput() {
     close(pipe.read_end);
     close(pipe.write_end);
   }
-  ProgramOutput(const ProgramOutput&) = delete;
-  ProgramOutput& operator=(const ProgramOutput&) = delete;
 
   Pipe pipe = make_pipe();
   std::string text;
 };
 
-/// Returns whether more lines are wanted.
-using OnProgramLine = std::function<bool(const std::string& line)>;
-
 /// Runs a command with `input` as its standard input, and calls `on_line` for each line of its
-/// output that is not blank. Ends the program and its children once it exits or `on_line` returns
-/// false. Returns why it failed, followed by the end of its standard error; empty if it did not.
+/// output that is not blank. Kills the program and its children once it exits or `on_line` returns
+/// false. Returns "" on success, or else the cause followed by the tail of its standard error.
 std::string read_lines_from(const Words& command, const std::string& input, Time time_limit,
-                            const OnProgramLine& on_line) {
+                            const std::function<bool(const std::string&)>& on_line) {
   constexpr std::size_t max_line_bytes = 1 << 20;
   constexpr std::size_t max_log_bytes = 2000;
   constexpr Time max_silent_wait = 3s;
@@ -102,10 +95,10 @@ std::string read_lines_from(const Words& command, const std::string& input, Time
 struct Requests {
   std::vector<Request> set_up;
   std::vector<Invocation> load;  ///< at least as many as the test may need, or all
-  std::vector<Invocation> at_end;
+  std::vector<Invocation> final_operations;
 };
 
-/// The operation that sends this body: its type, and its other fields as the value.
+/// Converts a request body to an operation: `type` becomes its name, and the rest its value.
 Invocation invocation_of(Json body, bool is_final) {
   if (!body.is_object() || type_of(body).empty())
     throw std::invalid_argument("a request is an object with a `type`");
@@ -124,21 +117,21 @@ Json body_of(const Invocation& invocation) {
 void add_request(const std::string& line, Requests& requests) {
   const Json json = parse_exactly(line, max_message_nesting);
   const Json* const set_up = find_ptr(json, "setup");
-  const Json* const at_end = find_ptr(json, "final");
-  if (!type_of(json).empty() || (!set_up && !at_end))
+  const Json* const final = find_ptr(json, "final");
+  if (!type_of(json).empty() || (!set_up && !final))
     requests.load.push_back(invocation_of(json, false));
   else if (!requests.load.empty())
     throw std::invalid_argument("`setup` and `final` come before the other requests");
   else if (set_up)
     requests.set_up.push_back({body_of(invocation_of(*set_up, false)), {}});
   else
-    requests.at_end.push_back(invocation_of(*at_end, true));
+    requests.final_operations.push_back(invocation_of(*final, true));
 }
 
 /// Runs the program until it has printed enough requests. This is done before the test, so that a
 /// slow program delays nothing.
 Requests read_requests(const Words& command, std::size_t count) {
-  constexpr std::size_t max_other_requests = 10'000;  // a program may print them without end
+  constexpr std::size_t max_other_requests = 10'000;  // the output may be infinite
   const std::string name = joined(command, " ");
   Requests requests;
   std::size_t number = 0;
@@ -150,7 +143,7 @@ Requests read_requests(const Words& command, std::size_t count) {
       throw std::invalid_argument(fmt::format("`{}` printed line {}, {}: {}", name, number,
                                               abbreviate(line), error.what()));
     }
-    if (requests.set_up.size() + requests.at_end.size() > max_other_requests)
+    if (requests.set_up.size() + requests.final_operations.size() > max_other_requests)
       throw std::invalid_argument(fmt::format(
           "`{}` printed more than {} `setup` and `final` requests", name, max_other_requests));
     return requests.load.size() < count;
@@ -161,7 +154,7 @@ Requests read_requests(const Words& command, std::size_t count) {
   return requests;
 }
 
-/// The same, but remembers the last result: shrinking runs a seed again and again.
+/// Caches the last result of read_requests(), because shrinking reruns one seed many times.
 std::shared_ptr<const Requests> requests_of(const Words& command, std::size_t count) {
   static std::pair<Words, std::size_t> last;
   static std::shared_ptr<const Requests> requests;
@@ -196,7 +189,7 @@ void program_client(const Invocation& invocation, ClientPort& port, Done done) {
   });
 }
 
-/// The text with the clients of the operations that it names by their index: "#17 read 3" becomes
+/// Replaces references to operations with their clients: "#17 read 3" becomes
 /// "c2 of n1 read 3".
 Sentence sentence_of(const std::string& text, const History& history) {
   Sentence sentence;
@@ -224,17 +217,17 @@ Workload make_program(const std::string& file, const WorkloadOptions& options) {
   return {.next = next,
           .client = program_client,
           .set_up = requests->set_up,
-          .next_final = each_thread(requests->at_end)};
+          .next_final = each_thread(requests->final_operations)};
 }
 
-/// Each line that the program prints is a mistake: "wrong-sum: #17 read 3, and not 5".
+/// Each line that the program prints is an anomaly: "wrong-sum: #17 read 3 instead of 5".
 CheckResult check_with(const std::string& file, const History& history) {
-  constexpr std::size_t max_mistakes = 10'000;  // a program may print without end
+  constexpr std::size_t max_anomalies = 10'000;  // the output may be infinite
   Words lines;
   const std::string failure =
       read_lines_from({file, "check"}, to_jsonl(history), 600s, [&](const std::string& line) {
         lines.push_back(line);
-        return lines.size() < max_mistakes;
+        return lines.size() < max_anomalies;
       });
   if (!failure.empty()) {
     lines.resize(std::min<std::size_t>(lines.size(), 10));
@@ -246,7 +239,7 @@ CheckResult check_with(const std::string& file, const History& history) {
     if (line.starts_with('{') && Json::accept(line))
       throw std::invalid_argument(
           fmt::format("`{} check` printed JSON: {}. It must read a history, and print a line of "
-                      "text for each mistake and nothing else",
+                      "text for each anomaly and nothing else",
                       file, abbreviate(line)));
     const std::size_t word = line.find_first_of(" :");
     const bool has_kind =

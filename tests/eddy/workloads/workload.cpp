@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <stdexcept>
@@ -39,10 +38,6 @@ const WorkloadKind& workload_kind(const std::string& name) {
       fmt::format("there is no workload '{}' and no such file; choose one of {}, or a program of "
                   "your own, such as ./bank.py",
                   name, joined(workload_names(), ", ")));
-}
-
-Workload make_workload(const std::string& name, const WorkloadOptions& options) {
-  return workload_kind(name).make(options);
 }
 
 }  // namespace eddy

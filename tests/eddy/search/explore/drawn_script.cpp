@@ -22,7 +22,7 @@ class ScriptGenerator {
  public:
   ScriptGenerator(const TestOptions& options, Random& random)
       : name_(options.workload),
-        workload_(make_workload(name_, workload_options(options))),
+        workload_(workload_kind(name_).make(workload_options(options))),
         random_(random) {
     if (!workload_.next_final || name_ == "kafka") return;
     if (const auto step = workload_.next_final(0, random_)) read_ = step->invocation.f;

@@ -38,7 +38,7 @@ class Program {
   Checker checker() const { return program_kind(file()).checker; }
   Workload make() const {
     static std::uint64_t seed = 0;  // another one each time, as eddy remembers requests
-    return make_workload(file(), {.nodes = {"n0", "n1"}, .seed = ++seed, .max_operations = 3});
+    return workload_kind(file()).make({.nodes = {"n0", "n1"}, .seed = ++seed, .max_operations = 3});
   }
 
  private:

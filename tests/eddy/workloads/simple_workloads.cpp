@@ -1,0 +1,209 @@
+// The workloads without keys: echo, unique-ids, broadcast, g-set, g-counter and pn-counter.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <stdexcept>
+
+#include "tests/eddy/workloads/workload.hpp"
+
+namespace eddy {
+namespace {
+
+void echo_client(const Invocation& invocation, ClientPort& port, Done done) {
+  // As in Maelstrom, the value in the history is the whole reply.
+  const auto on_reply = [done](const Json& reply) { done({OpType::ok, reply}); };
+  call(port, invocation,
+       {{{"type", "echo"}, {"echo", invocation.value}}, {"echo_ok", {{"echo", shape::any}}}}, done,
+       on_reply);
+}
+
+Workload make_echo(const WorkloadOptions&) {
+  const auto next = [](int, Random& random) {
+    return Invocation{"echo", fmt::format("Please echo {}", random.below(128))};
+  };
+  return {next, echo_client};
+}
+
+void unique_ids_client(const Invocation& invocation, ClientPort& port, Done done) {
+  call(port, invocation, {{{"type", "generate"}}, {"generate_ok", {{"id", shape::any}}}}, done);
+}
+
+Workload make_unique_ids(const WorkloadOptions&) {
+  const auto next = [](int, Random&) { return Invocation{"generate", nullptr}; };
+  return {.next = next, .client = unique_ids_client, .reusable_clients = true};
+}
+
+/// The final operations of workloads that store nothing: after faults, they show whether each node
+/// serves requests again.
+std::vector<Invocation> probe_after_faults(const History& history, Invocation probe) {
+  const auto is_fault = [](const Op& op) { return op.process == nemesis_process; };
+  if (std::ranges::none_of(history, is_fault)) return {};
+  probe.final = true;
+  return {probe};
+}
+
+using Indices = std::vector<std::size_t>;
+
+/// The neighbours of node i in a tree of n nodes that is filled level by level.
+Indices neighbours_in_tree(std::size_t i, std::size_t n, std::size_t branches) {
+  Indices neighbours;
+  if (i > 0) neighbours.push_back((i - 1) / branches);
+  for (std::size_t child = i * branches + 1; child <= (i + 1) * branches && child < n; ++child)
+    neighbours.push_back(child);
+  return neighbours;
+}
+
+/// The neighbours of node i in a grid of n nodes that is nearly square and filled row by row.
+Indices neighbours_in_grid(std::size_t i, std::size_t n) {
+  std::size_t width = 1;
+  while (width * width < n) ++width;
+  Indices neighbours;
+  if (i + width < n) neighbours.push_back(i + width);
+  if (i >= width) neighbours.push_back(i - width);
+  if ((i + 1) % width != 0 && i + 1 < n) neighbours.push_back(i + 1);
+  if (i % width != 0) neighbours.push_back(i - 1);
+  return neighbours;
+}
+
+Indices neighbours_in(const std::string& topology, std::size_t i, std::size_t n) {
+  if (topology == "grid") return neighbours_in_grid(i, n);
+  if (topology == "line") return neighbours_in_tree(i, n, 1);
+  if (topology == "tree" || topology == "tree2") return neighbours_in_tree(i, n, 2);
+  if (topology == "tree3") return neighbours_in_tree(i, n, 3);
+  if (topology == "tree4") return neighbours_in_tree(i, n, 4);
+  if (topology != "total") throw std::invalid_argument("unknown topology: " + topology);
+  Indices others;
+  for (std::size_t j = 0; j < n; ++j)
+    if (j != i) others.push_back(j);
+  return others;
+}
+
+/// The neighbours that Maelstrom suggests: {node: [neighbour, ...], ...}.
+Json make_topology(const std::string& topology, const std::vector<std::string>& nodes) {
+  Json neighbours = Json::object();
+  if (topology == "line" && nodes.size() == 1) return neighbours;  // as in Maelstrom
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    Json& names = neighbours[nodes[i]] = Json::array();
+    for (const std::size_t j : neighbours_in(topology, i, nodes.size())) names.push_back(nodes[j]);
+  }
+  return neighbours;
+}
+
+void broadcast_client(const Invocation& invocation, ClientPort& port, Done done) {
+  Request request = {{{"type", "broadcast"}, {"message", invocation.value}}, {"broadcast_ok"}};
+  if (invocation.f == "read")
+    request = {{{"type", "read"}}, {"read_ok", {{"messages", shape::list}}}, OnError::always_fail};
+  call(port, invocation, request, done);
+}
+
+/// Generates as many reads as writes of the values 0, 1, 2, ...
+auto reads_and(const char* write) {
+  return [write, value = std::int64_t{0}](int, Random& random) mutable {
+    return random.chance(0.5) ? Invocation{"read"} : Invocation{write, value++};
+  };
+}
+
+Workload make_broadcast(const WorkloadOptions& options) {
+  const Json topology = make_topology(options.topology, options.nodes);
+  return {.next = reads_and("broadcast"),
+          .client = broadcast_client,
+          .set_up = {Request{{{"type", "topology"}, {"topology", topology}}, {"topology_ok"}}},
+          .next_final = each_thread({{.f = "read", .final = true}})};
+}
+
+void g_set_client(const Invocation& invocation, ClientPort& port, Done done) {
+  Request request = {
+      {{"type", "add"}, {"element", invocation.value}}, {"add_ok"}, OnError::always_info};
+  if (invocation.f == "read")
+    request = {{{"type", "read"}}, {"read_ok", {{"value", shape::list}}}, OnError::always_info};
+  call(port, invocation, request, done);
+}
+
+/// Maelstrom does not mark its last reads as final.
+Workload make_g_set(const WorkloadOptions&) {
+  return {.next = reads_and("add"), .client = g_set_client, .next_final = each_thread({{"read"}})};
+}
+
+void counter_client(const Invocation& invocation, ClientPort& port, Done done) {
+  Request request = {
+      {{"type", "add"}, {"delta", invocation.value}}, {"add_ok"}, OnError::always_info};
+  if (invocation.f == "read")
+    request = {{{"type", "read"}}, {"read_ok", {{"value", shape::integer}}}, OnError::always_info};
+  call(port, invocation, request, done);
+}
+
+Invocation next_pn_counter(int /*thread*/, Random& random) {
+  if (random.chance(0.5)) return {"read", nullptr};
+  return {"add", static_cast<std::int64_t>(random.below(10)) - 5};
+}
+
+/// Maelstrom drops the negative deltas of pn-counter. That leaves two reads for each add.
+Invocation next_g_counter(int /*thread*/, Random& random) {
+  if (random.below(3) != 0) return {"read", nullptr};
+  return {"add", random.below(5)};
+}
+
+/// With small deltas, a few adds with unknown outcomes explain any sum nearby, so a lost or
+/// repeated add goes unnoticed. Large ones give each subset of the adds its own sum. Each uncertain
+/// add then doubles the sums that the checker tracks, so small deltas return when there are too
+/// many.
+void use_large_deltas(Workload& workload) {
+  constexpr int max_uncertain = 10;
+  const auto uncertain = std::make_shared<int>(0);  // adds in flight or with unknown outcomes
+  workload.observe = [uncertain](const Op& op) {
+    if (op.f == "add" && op.type != OpType::info) *uncertain += op.type == OpType::invoke ? 1 : -1;
+  };
+  workload.next = [uncertain, next = workload.next](int thread, Random& random) {
+    Invocation invocation = next(thread, random);
+    const auto factor = static_cast<std::int64_t>(1 + random.below(25'000));
+    if (invocation.f == "add" && *uncertain < max_uncertain)
+      invocation.value = invocation.value.get<std::int64_t>() * factor;
+    return invocation;
+  };
+}
+
+Workload make_counter(const WorkloadOptions& options, Invocation (*next)(int, Random&)) {
+  Workload workload = {.next = next,
+                       .client = counter_client,
+                       .next_final = each_thread({{.f = "read", .final = true}})};
+  if (options.strict) use_large_deltas(workload);
+  return workload;
+}
+
+}  // namespace
+
+WorkloadKind echo_kind() {
+  return {.checker = echo_checker(), .make = make_echo, .final_reads = [](const History& history) {
+            return probe_after_faults(history, {"echo", "Are you still there?"});
+          }};
+}
+
+WorkloadKind unique_ids_kind() {
+  return {.checker = unique_ids_checker(),
+          .make = make_unique_ids,
+          .final_reads = [](const History& history) {
+            return probe_after_faults(history, {"generate", nullptr});
+          }};
+}
+
+WorkloadKind broadcast_kind() {
+  return {broadcast_checker(), make_broadcast};
+}
+
+WorkloadKind g_set_kind() {
+  return {g_set_checker(), make_g_set};
+}
+
+WorkloadKind g_counter_kind() {
+  return {g_counter_checker(),
+          [](const auto& options) { return make_counter(options, next_g_counter); }};
+}
+
+WorkloadKind pn_counter_kind() {
+  return {pn_counter_checker(),
+          [](const auto& options) { return make_counter(options, next_pn_counter); }};
+}
+
+}  // namespace eddy
