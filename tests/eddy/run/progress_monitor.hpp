@@ -15,7 +15,7 @@
 
 namespace eddy {
 
-/// Calls back twice per second of the wall clock, however slowly virtual time passes, and measures
+/// Calls back twice per second of real time, however slowly virtual time passes, and measures
 /// which node and which type of message the time goes to. It does not influence the test.
 class ProgressMonitor {
  public:
@@ -66,7 +66,7 @@ class ProgressMonitor {
   Show show_;
   std::map<std::string, std::string> last_types_;  ///< by receiver
   std::string busy_;                               ///< the receiver that has been running
-  std::set<std::string> computing_;                ///< nodes, since the last call back
+  std::set<std::string> computing_;                ///< nodes, since the last callback
   std::map<std::pair<std::string, std::string>, Clock::duration> spent_;  ///< by receiver and type
   Clock::time_point polled_ = Clock::now();
   Clock::time_point shown_ = polled_;

@@ -3,28 +3,28 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
+#include <cmath>
 
-#include "tests/eddy/check/checker.hpp"
-#include "tests/eddy/check/faults.hpp"
+#include "tests/eddy/check/crash_tolerance.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 namespace eddy {
 namespace {
 
-/// Only a strict test counts it, as Maelstrom goes on.
+/// Adds a protocol violation. Maelstrom tolerates these, so only a strict test fails.
 void add_violation(const std::string& kind, const std::string& node, const std::string& text,
                    CheckResult& result) {
   result.findings[kind].push_back({kind, text, {}, {node}, Json::object(), /*strict_only=*/true});
 }
 
-CheckResult check_availability(const Trial& trial, const StatsByF& stats,
-                               std::optional<double> least) {
+CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
+  const std::optional<double> minimum = trial.options.availability;
   CheckResult result;
   const auto begun = static_cast<double>(trial.traffic.operations);
   const double fraction = begun == 0 ? 1 : static_cast<double>(sum_of(stats).ok) / begun;
   result.figures["ok-fraction"] = fraction;
   // Maelstrom rounds the share to 32 bits, so 9 of 10 is less than 0.9.
-  if (!least || static_cast<double>(static_cast<float>(fraction)) >= *least) return result;
+  if (!minimum || static_cast<double>(static_cast<float>(fraction)) >= *minimum) return result;
   result.add("availability",
              Sentence("only {:.6g} % of all operations succeeded: {}", 100 * fraction,
                       errors_of(trial.history, "")),
@@ -32,8 +32,8 @@ CheckResult check_availability(const Trial& trial, const StatsByF& stats,
   return result;
 }
 
-/// Whether there were faults, and they can explain why some kinds of operations never succeeded:
-/// each of those operations ran during a fault or the recovery from it, or was properly refused.
+/// Returns whether faults explain why some types of operations never succeeded: each of those
+/// operations ran during a fault or the recovery from it, or was legitimately rejected.
 bool faults_explain(const Trial& trial, const Results& results) {
   std::vector<FaultSpan> faults = effective_faults(trial);
   if (trial.was_directed) faults = {{nullptr, 0, trial.main_phase.count()}};
@@ -49,8 +49,8 @@ bool faults_explain(const Trial& trial, const Results& results) {
   return !faults.empty();
 }
 
-/// Judges what Maelstrom does not.
-void add_own_parts(const Trial& trial, std::map<std::string, CheckResult>& parts) {
+/// Adds the checks that Maelstrom does not have.
+void add_extra_checks(const Trial& trial, std::map<std::string, CheckResult>& parts) {
   const TestOptions& options = trial.options;
   parts["malformed-replies"] = check_replies(trial.history);
   CheckResult& late_replies = parts["late-replies"];
@@ -58,12 +58,11 @@ void add_own_parts(const Trial& trial, std::map<std::string, CheckResult>& parts
     add_violation("silenced", node, node + ' ' + reason, late_replies);
   CheckResult& spoofed_senders = parts["spoofed-senders"];
   for (const auto& [node, spoofed] : trial.violations.spoofed_senders)
-    add_violation(
-        "spoofed-senders", node,
-        fmt::format("{} sent messages in the name of others, {} in all. The first, at {}, was {}",
-                    node, spoofed.count, in_seconds((spoofed.time - trial.began).count()),
-                    abbreviate(json_text(spoofed.first))),
-        spoofed_senders);
+    add_violation("spoofed-senders", node,
+                  fmt::format("{} sent {} messages with a spoofed `src`. The first, at {}, was {}",
+                              node, spoofed.count, in_seconds((spoofed.time - trial.began).count()),
+                              abbreviate(json_text(spoofed.first))),
+                  spoofed_senders);
   const auto expect = [&](const char* part, std::optional<bool> holds, const char* otherwise) {
     if (holds.has_value()) parts[part] = {};
     if (!holds.value_or(true)) parts[part].add(part, otherwise);
@@ -85,7 +84,60 @@ void add_own_parts(const Trial& trial, std::map<std::string, CheckResult>& parts
         check_propagation(trial.history, {node_ids(options), glomers::from_ms(options.latency_ms)});
 }
 
+/// Returns the faults that could have taken effect but did not, either by chance or because the
+/// nodes sent no messages that they apply to.
+Words idle_faults(const Trial& trial) {
+  if (trial.was_directed) return {};
+  Words idle = possible_faults(trial.options);
+  for (const FaultSpan& span : effective_faults(trial)) std::erase(idle, span.kind->name);
+  return idle;
+}
+
+Words notes_on_trial(const Trial& trial, const Results& results) {
+  Words all;
+  if (results.passed()) {  // otherwise these are among the explanations
+    for (const Silenced& each : trial.violations.silenced)
+      all.push_back(each.node + ' ' + each.reason);
+    const auto uncorrelated = std::ranges::find_if(trial.history, &Op::had_uncorrelated_reply);
+    if (uncorrelated != trial.history.end()) all.push_back(uncorrelated->error[1]);
+  }
+  for (const std::string& note : notes(trial.options)) all.push_back(note);
+  if (const Words idle = idle_faults(trial); results.passed() && !idle.empty())
+    all.push_back(
+        fmt::format("--nemesis {} did nothing in this test: no node or message was affected",
+                    joined(idle, ", ")));
+  all.insert(all.end(), trial.node_notes.begin(), trial.node_notes.end());
+  for (const auto& [f, stats] : results.stats)
+    if (stats.ok == 0 && stats.refused > 0)
+      all.push_back(fmt::format("no `{}` succeeded: the nodes rejected {} of {}", f, stats.refused,
+                                stats.count()));
+  if (const std::size_t count = trial.violations.delayed_replies; count > 0)
+    all.push_back(fmt::format(
+        "{} replies arrived after their clients had timed out, because the network delayed the "
+        "requests. Maelstrom would ignore these nodes from then on",
+        count));
+  if (trial.was_busy())
+    all.push_back(fmt::format("the machine was busy: latencies may be up to {} ms too high",
+                              std::lround(glomers::to_ms(trial.lag))));
+  if (!results.passed() && results.passes_maelstrom)
+    all.push_back(fmt::format("Maelstrom would call this test valid: it does not report {}",
+                              joined(results.anomalies(), ", ")));
+  return all;
+}
+
 }  // namespace
+
+Words notes(const TestOptions& options) {
+  Words notes = options.remarks;
+  if (const Words idle = impossible_faults(options); !idle.empty())
+    notes.push_back(
+        fmt::format("--nemesis {} did nothing: with one node there is no link between nodes",
+                    joined(idle, ", ")));
+  if (const std::string reason = why_module_is_traced(options); !reason.empty())
+    notes.push_back(reason);
+  if (is_traced(options) && !why_not_repeatable().empty()) notes.push_back(why_not_repeatable());
+  return notes;
+}
 
 std::vector<FaultSpan> effective_faults(const Trial& trial) {
   std::vector<FaultSpan> faults = fault_spans(trial.history);
@@ -111,18 +163,17 @@ Results check_test(const Trial& trial) {
     of_survivors = history_of_survivors(history);
   const History& promised = of_survivors ? *of_survivors : history;
   Results results = check_workload(checker, history, promised, {options.consistency_models});
-  check_final_ops(history, trial.main_phase + 5s, results.workload);
-  results.other_checks = {
-      {"stats", check_stats(history, results)},
-      {"availability", check_availability(trial, results.stats, options.availability)}};
+  check_end(history, trial.main_phase + 5s, results.workload);
+  results.others = {{"stats", check_stats(history, results)},
+                    {"availability", check_availability(trial, results.stats)}};
   results.passes_maelstrom = !tolerance && worst_verdict(results) == Verdict::valid;
   if (tolerance && trial.first_final && results.workload.count("lost") == 0)
     results.other_checks["crash-tolerance"] =
         check_crash_tolerance(checker, promised, *trial.first_final);
-  add_own_parts(trial, results.other_checks);
-  set_verdict(history, options.strict, results);
+  add_extra_checks(trial, results.others);
+  conclude(history, options.strict, results);
   results.faults_explain = !results.passed() && faults_explain(trial, results);
-  results.notes = notes(trial, results);
+  results.notes = notes_on_trial(trial, results);
   return results;
 }
 

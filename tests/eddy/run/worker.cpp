@@ -103,7 +103,7 @@ void Worker::fail_over() {
   while (context_.cluster->has_crashed(node_)) node_ = nodes[++position % nodes.size()];
   if (std::exchange(needs_client_, true)) return;
   process_ += context_.concurrency;
-  // The client stays in the network, as a survivor may still reply to a request that was passed on.
+  // The client stays in the network, as a survivor may still reply to a forwarded request.
   old_ports_.push_back(std::move(port_));
 }
 
@@ -115,7 +115,7 @@ void Worker::perform(const Invocation& invocation, std::function<void()> done) {
   invocation_ = invocation;
   context_.workload.observe(context_.recorder.record(make_op(OpType::invoke, invocation.value)));
   client_(invocation, *port_, [this, done = std::move(done)](Completion completion) {
-    // Not within the client's own call, as complete() may lead to its destruction.
+    // Defer this, because complete() may destroy the client that is calling.
     context_.loop.after(Time(0), [this, done, ended = std::move(completion)]() mutable {
       complete(std::move(ended));
       done();

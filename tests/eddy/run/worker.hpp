@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -16,12 +15,11 @@
 
 namespace eddy {
 
-/// By node: a description of the first message that it sent to a client that was not waiting.
+/// For each node, describes the first message that it sent to a client that was not waiting.
 using StrayReplies = std::map<std::string, std::string>;
 
 /// The connection of a client to its node. The client joins the network when this is constructed,
-/// and leaves it when this is destroyed. Without `stray_replies`, a second reply to a request is no
-/// mistake.
+/// and leaves it when this is destroyed. If `stray_replies` is null, duplicate replies are ignored.
 class NetworkPort : public ClientPort {
  public:
   NetworkPort(EventLoop& loop, Network& network, std::string client, std::string node,
@@ -55,16 +53,16 @@ class NetworkPort : public ClientPort {
   StrayReplies* stray_replies_;         ///< may be null
   std::map<std::int64_t, Call> calls_;  ///< by msg_id
   std::int64_t last_msg_id_ = 0;
-  std::int64_t last_timeout_ = 0;  ///< msg_id
+  std::int64_t last_timeout_ = 0;  ///< the msg_id of the last request that timed out
   std::string uncorrelated_reply_;
 };
 
-/// Records the history of a test: gives each event its index and its time.
+/// Records the history of a test: assigns each event its index and time.
 class Recorder {
  public:
   Recorder(EventLoop& loop, History& history) : loop_(loop), history_(history) {}
 
-  /// Times in the history count from this call. Returns its time.
+  /// Makes the current time the origin of the history, and returns it.
   Time start() { return origin_ = loop_.now(); }
 
   /// Returns the event as it is in the history, valid until the next call.
@@ -106,9 +104,9 @@ struct TestContext {
   std::string set_up_client(std::size_t node) const;
 };
 
-/// One of the test's threads. As in Jepsen it does one operation at a time, always with the same
+/// One of the test's threads. As in Jepsen it runs one operation at a time, always with the same
 /// node, and gets a new process number after an operation whose outcome is unknown. If its node
-/// crashes for good, it continues as a new process with the next node that is alive.
+/// crashes permanently, it continues as a new process with the next node that is alive.
 class Worker {
  public:
   Worker(const TestContext& context, int thread, std::string node);
@@ -133,8 +131,8 @@ class Worker {
   std::unique_ptr<NetworkPort> port_;
   std::vector<std::unique_ptr<NetworkPort>> old_ports_;  ///< to crashed nodes
   Client client_;
-  bool needs_client_ = false;  ///< the next operation needs a new one
-  Invocation invocation_;      ///< the current one, or the last
+  bool needs_client_ = false;  ///< the next operation needs a new client
+  Invocation invocation_;      ///< of the current or last operation
   bool free_ = true;
 };
 

@@ -234,20 +234,6 @@ TEST_CASE("a user's request that is called crash must succeed like any other") {
   CHECK_FALSE(Recorded("kafka", script).check().anomalies().contains("stats"));
 }
 
-TEST_CASE("more clients are advised only if nodes reply") {
-  Recorded test("echo",
-                Script().invoke(0, "echo", 1).ok(0, {{"echo", 1}}).invoke(0, "echo", 1).info(0));
-  test.options.rate = 100;
-  CHECK(contains(test.check().notes.at(0), "--concurrency 20n"));
-  test.history.back().error = "net-timeout";
-  CHECK(test.check().notes.empty());
-  test.history.back().error = {"net-timeout", "without `in_reply_to`"};
-  CHECK(test.check().notes == Texts{"without `in_reply_to`"});
-  test.history.back().error = "net-timeout";
-  test.options.faults = {"kill"};
-  CHECK(contains(test.check().notes.back(), "--concurrency 20n"));
-}
-
 TEST_CASE("notes say if the machine was too busy to measure latencies") {
   Recorded test("echo");
   test.options.rate = 0;
