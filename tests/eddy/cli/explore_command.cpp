@@ -9,17 +9,13 @@
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/summary.hpp"
-#include "tests/eddy/search/explore/drawn_script.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {
 namespace {
 
-/// Limit for removing operations, in events.
-constexpr std::uint64_t max_shrinking_events = 20'000'000;
-
-/// An explored test before any option is set.
+/// The defaults of `eddy explore`.
 TestOptions default_options() {
   TestOptions options;
   options.simulate = true;
@@ -28,18 +24,7 @@ TestOptions default_options() {
   return options;
 }
 
-struct ExploreArguments {
-  TestOptions test = default_options();
-  ExploreOptions explore;
-  double window_ms = 5000;
-  double long_fault_ms = 1000;
-  std::uint64_t operations = 3;
-  std::string script;
-  std::string schedule;
-  std::string store = "store";
-};
-
-/// The command that runs this schedule of the test again.
+/// Returns the command line that reproduces this schedule.
 std::string schedule_command(const ExploredTest& test, const Schedule& schedule) {
   TestOptions defaults = default_options();
   defaults.time_limit_s = test.options.time_limit_s;  // this is the window
@@ -66,8 +51,8 @@ void print(const ExploredTest& test, const Exploration& found) {
   std::cout << "script      " << to_string(test.options, test.script) << '\n';
   for (std::size_t i = 0; i < found.levels.size(); ++i)
     std::cout << describe(found.levels[i], i) << '\n';
-  for (const std::string& note : test.options.remarks) std::cout << "note        " << note << '\n';
-  for (const std::string& note : found.notes) std::cout << "note        " << note << '\n';
+  print_notes(test.options.remarks);
+  print_notes(found.notes);
   const std::string all = counted(found.schedules, "schedule");
   std::uint64_t inconclusive = 0;
   for (const LevelCounts& level : found.levels) inconclusive += level.inconclusive;
@@ -80,16 +65,16 @@ void print(const ExploredTest& test, const Exploration& found) {
   else if (found.interrupted)
     std::cout << "interrupted " << all << " pass so far\n";
   else if (found.levels[0].inconclusive > 0)
-    std::cout << "unknown     no operation of some kind succeeded, even in the regular schedule\n";
+    std::cout
+        << "unknown     some type of operation never succeeded, even in the regular schedule\n";
   else if (inconclusive > 0)
-    std::cout << fmt::format(
-        "passes      {} of {}; in the others, faults left too little to judge\n",
-        found.schedules - inconclusive, all);
+    std::cout << fmt::format("passes      {} of {}; the others were inconclusive\n",
+                             found.schedules - inconclusive, all);
   else
     std::cout << "passes      all " << all << '\n';
 }
 
-/// Runs the schedule, prints what happens in it, and leaves its files in the store.
+/// Runs the schedule, prints what happens in it, and saves its files in the store.
 int run_in_store(const ExploredTest& test, const Schedule& schedule,
                  const std::string& store_root) {
   Store store(store_root, workload_name(test.options));
@@ -104,7 +89,8 @@ int run_in_store(const ExploredTest& test, const Schedule& schedule,
   return print_failures(store) ? exit_failure : exit_status_of(saved.trial().results.verdict);
 }
 
-/// The same in a separate process, because a node may crash or never return from a handler.
+/// Calls run_in_store() in a separate process, because a node may crash or never return from a
+/// handler.
 int show_schedule(const ExploredTest& test, const Schedule& schedule,
                   const std::string& store_root) {
   const JobResult shown = run_job([&]() -> Json {
@@ -122,24 +108,9 @@ int show_schedule(const ExploredTest& test, const Schedule& schedule,
   return exit_invalid;
 }
 
-int run(const ExploreArguments& arguments) {
-  validate(arguments.test);
-  const ExploredTest test = {arguments.test,
-                             arguments.script.empty()
-                                 ? drawn_script(arguments.test, arguments.operations)
-                                 : parse_script(arguments.test, arguments.script),
-                             glomers::from_ms(arguments.long_fault_ms)};
-  Time waits{0};
-  for (const ScriptedOperation& operation : test.script) waits += operation.wait;
-  require(waits < test.options.time_limit(),
-          fmt::format("the script waits for {} ms, so its last operation would run without faults. "
-                      "Choose a longer --window",
-                      waits / 1ms));
-  catch_interrupts();
-  if (!arguments.schedule.empty())
-    return show_schedule(test, parse_schedule(arguments.schedule), arguments.store);
-  ExploreOptions options = arguments.explore;
-  options.processes = processor_count();
+/// Explores the test, and shows the smallest failure. Returns the exit status.
+int run_exploration(const ExploredTest& test, ExploreOptions options,
+                    const std::string& store_root) {
   ProgressLine progress;
   const auto show_progress = [&](const Exploration& now) {
     progress.show(fmt::format("{}: {}", workload_name(test.options),
@@ -152,54 +123,61 @@ int run(const ExploreArguments& arguments) {
     return found.interrupted                  ? exit_interrupted
            : found.levels[0].inconclusive > 0 ? exit_unknown
                                               : exit_valid;
-  options.max_events = max_shrinking_events;
+  options.max_events = 20'000'000;  // for each attempt to remove operations
   const FailingTest smallest =
       with_fewer_operations({test, *found.failure}, options, show_progress);
   progress.clear();
-  show_schedule(smallest.test, smallest.failure.schedule, arguments.store);
+  show_schedule(smallest.test, smallest.failure.schedule, store_root);
   return exit_invalid;
 }
 
 }  // namespace
 
 int explore_command(const Arguments& line) {
-  ExploreArguments arguments;
-  arguments.test.workload = "";  // it is required
-  std::vector<Flag> options = test_flags(
-      arguments.test, {"workload", "bin", "node-count", "concurrency", "topology", "seed",
-                       "nemesis", "crash-tolerance", "strict", "consistency-models"});
-  for (Flag& flag : options) {
-    if (flag.name == "seed") flag.help = "seed for all random choices";
-    if (flag.name != "nemesis") continue;
-    flag.help = "faults that schedules may contain, comma-separated";
-    flag.choices = explorable_faults();
-  }
+  TestOptions options = default_options();
+  options.workload = "";  // required
+  ExploreOptions limits = {.processes = processor_count()};
+  double window_ms = 5000, long_fault_ms = 1000;
+  std::uint64_t operations = 3;
+  std::string script, schedule, store_root = "store";
+  const std::vector<Flag> shared =
+      test_flags(options, {"workload", "bin", "node-count", "concurrency", "topology",
+                           "crash-tolerance", "strict", "consistency-models"});
   const std::vector<Flag> own = {
-      {"operations", &arguments.operations,
-       "how many operations to run; the first two are conflicting writes", 1, 1000},
-      {"script", &arguments.script,
-       "run these operations instead: 'n0 broadcast 1; wait 5000; n1 read'"},
-      {"deviations", &arguments.explore.deviations,
-       "how often a schedule may deviate from the regular one"},
-      {"window", &arguments.window_ms, "for how long schedules may deviate, in ms of virtual time",
-       1, 1e6},
-      {"long-fault", &arguments.long_fault_ms,
-       "how long a node is cut off, deaf, mute, paused or dead, in ms", 1, 1e6},
-      {"schedule", &arguments.schedule,
-       "run only this schedule, and show it: 12:lost,31:killed, or regular"},
-      store_flag(arguments.store)};
-  options.insert(options.end(), own.begin(), own.end());
-  const std::set<std::string> given = line.parse(options);
+      {.name = "nemesis",
+       .variable = &options.faults,
+       .help = "faults that schedules may contain, comma-separated",
+       .choices = explorable_faults()},
+      {"seed", &options.seed, "seed for the script and the nodes", 0, 0x1p64},
+      {"operations", &operations, "number of operations to generate", 1, 1000},
+      {"script", &script, "run these operations instead: 'n0 broadcast 1; wait 5000; n1 read'"},
+      {"deviations", &limits.deviations, "maximum number of deviations per schedule"},
+      {"window", &window_ms, "schedules deviate only in this many ms of virtual time", 1, 1e6},
+      {"long-fault", &long_fault_ms, "duration of each fault, in ms", 1, 1e6},
+      {"schedule", &schedule, "run and show only this schedule: 12:lost,31:killed, or regular"},
+      store_flag(store_root)};
+  const auto given = line.parse(concatenated({shared, own}));
+
   require(given.contains("workload"), "--workload is missing");
   require(!given.contains("script") || !given.contains("operations"),
           "--script and --operations exclude each other");
-  const Words impossible = impossible_faults(arguments.test);
-  require(impossible.empty(), fmt::format("--nemesis {} cannot take effect with a single node",
-                                          joined(impossible, ",")));
-  check_given(arguments.test, given);
-  arguments.test.time_limit_s = arguments.window_ms / 1000;
-  arguments.test.node_arguments = line.for_node;
-  return run(arguments);
+  require(options.node_count > 1 || !contains(options.faults, "partition"),
+          "--nemesis partition cannot take effect with a single node");
+  check_given(options, given);
+  options.time_limit_s = window_ms / 1000;
+  options.node_arguments = line.for_node;
+  validate(options);
+  const ExploredTest test = {
+      options, script.empty() ? drawn_script(options, operations) : parse_script(options, script),
+      glomers::from_ms(long_fault_ms)};
+  Time waits{0};
+  for (const ScriptedOperation& operation : test.script) waits += operation.wait;
+  require(waits < options.time_limit(),
+          "the script's last operation would run without faults. Choose a longer --window");
+
+  catch_interrupts();
+  if (schedule.empty()) return run_exploration(test, limits, store_root);
+  return show_schedule(test, parse_schedule(schedule), store_root);
 }
 
 }  // namespace eddy

@@ -106,7 +106,7 @@ class Pool {
     workers_.push_back({std::move(process), results.read_end, first});
   }
 
-  /// Returns whether to go on.
+  /// Returns whether to continue.
   bool read_results(std::size_t i) {
     WorkerProcess& worker = workers_[i];
     if (!read_available(worker.results_fd, worker.unread)) return end_worker(i);
@@ -115,13 +115,13 @@ class Pool {
       const std::uint64_t number = worker.next;
       worker.next += step_;
       ++results_;
-      if (line[2] == true) std::cout.setstate(std::ios::badbit);
+      if (const bool output_failed = line[2]; output_failed) std::cout.setstate(std::ios::badbit);
       if (!on_result_(number, {line[0], line[1]})) return false;
     }
     return true;
   }
 
-  /// If a job ended the worker, starts another one, which continues after that job.
+  /// If a job killed the worker, starts a new worker that continues with the next job.
   bool end_worker(std::size_t i) {
     const WorkerProcess worker = std::move(workers_[i]);
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));

@@ -17,11 +17,9 @@ struct JobResult {
 using Job = std::function<Json(std::uint64_t number)>;
 using OnResult = std::function<bool(std::uint64_t number, const JobResult& result)>;
 
-/// Runs the jobs 0 to count - 1 in several copies of this process. So a node under test may crash,
-/// exit, or never return from a handler (run_trial() limits its CPU time): that job then has an
-/// error instead of a value. Calls back with each result, in any order, until that returns false.
-/// Throws Interrupted after Ctrl-C if catch_interrupts() was called. Also calls `on_wait` at least
-/// once per second.
+/// Runs the jobs 0 to count - 1 in forked processes. If a node crashes, exits or hangs in a job,
+/// that job's result is an error. Calls `on_result` for each job, in any order, until it returns
+/// false, and calls `on_wait` at least once per second. Throws Interrupted; see catch_interrupts().
 void run_jobs(
     std::uint64_t count, unsigned workers, const Job& job, const OnResult& on_result,
     const std::function<void()>& on_wait = [] {});

@@ -1,4 +1,4 @@
-#include "tests/eddy/search/explore/director.hpp"
+// Runs one schedule of an explored test.
 
 #include <fmt/format.h>
 
@@ -10,6 +10,7 @@
 
 #include "tests/eddy/cluster/nemesis.hpp"
 #include "tests/eddy/cluster/services.hpp"
+#include "tests/eddy/search/explore/explorer.hpp"
 
 namespace eddy {
 namespace {
@@ -28,13 +29,13 @@ std::uint64_t mixed(std::uint64_t hash, Time time) {
 
 constexpr std::hash<std::string> hash_of;
 
-/// What has happened to each member of the network, in order, and which messages are in transit. A
+/// Hashes the events of each member of the network, in order, and the messages in flight. A
 /// member's state depends only on what happened to it and when, so two runs with the same events
 /// are in the same state.
 class StateHasher {
  public:
   void observe(const NetworkEvent& event) {
-    auto& messages = in_transit_[event.message.dest];
+    auto& messages = in_flight_[event.message.dest];
     if (event.kind == NetworkEvent::Kind::sent) {
       messages.emplace(event.message_id, hash_of(to_line(event.message)));
       return;
@@ -46,13 +47,13 @@ class StateHasher {
     member = mixed(mixed(member, hash), event.time);
   }
 
-  /// Something other than a message happened to the member.
+  /// Records an event other than a message.
   void add(const std::string& member, const std::string& what, Time time) {
     std::uint64_t& hash = members_[member];
     hash = mixed(mixed(hash, hash_of(what)), time);
   }
 
-  /// The receiver accepts the message, and gets it after those that it accepted before.
+  /// Records that the receiver has accepted a message. It handles them in this order.
   void taken(const std::string& receiver) { taken_.push_back(receiver); }
 
   void handed_over(const std::string& receiver) {
@@ -63,7 +64,7 @@ class StateHasher {
   StateHash state() const {
     StateHash state = 0;
     for (const auto& [member, past] : members_) state = mixed(mixed(state, hash_of(member)), past);
-    for (const auto& [receiver, messages] : in_transit_) {
+    for (const auto& [receiver, messages] : in_flight_) {
       if (messages.empty()) continue;
       state = mixed(state, hash_of(receiver));
       for (const auto& [id, message] : messages) state = mixed(state, message);
@@ -74,8 +75,8 @@ class StateHasher {
 
  private:
   std::map<std::string, std::uint64_t> members_;  ///< hashes of what happened to them
-  /// Hashes of the messages in transit, by receiver and message id.
-  std::map<std::string, std::map<std::uint64_t, std::uint64_t>> in_transit_;
+  /// Hashes of the messages in flight, by receiver and message id.
+  std::map<std::string, std::map<std::uint64_t, std::uint64_t>> in_flight_;
   std::vector<std::string> taken_;  ///< receivers
 };
 
@@ -106,9 +107,9 @@ class ScheduledDirector : public Director {
   /// A message that was set aside.
   struct Held {
     std::string receiver;
-    const Message* message;  ///< the network's
+    const Message* message;  ///< owned by the network
     std::uint64_t hash;
-    bool until_timer;  ///< of the receiver; else until its next event
+    bool until_timer;  ///< waits for the receiver's next timer instead of its next event
   };
 
   /// A fault that has begun, and how it ends.
@@ -123,8 +124,7 @@ class ScheduledDirector : public Director {
 
   // Choice points
 
-  /// The next choice point, before an event of the node. Returns what happens there, or nothing if
-  /// the run stays regular.
+  /// Passes the choice point before an event of the node. Returns the scheduled deviation, if any.
   std::optional<Deviation> pass_choice_point(std::vector<Deviation> offered,
                                              const std::string& event, const std::string& node) {
     const std::uint32_t number = next_choice_point_++;
@@ -140,9 +140,9 @@ class ScheduledDirector : public Director {
     if (!contains(offered, choice.deviation)) {
       std::vector<std::string> names;
       for (const Deviation each : offered) names.push_back(to_string(each));
-      throw std::invalid_argument(fmt::format("--schedule: before {} there is no '{}', but {}",
-                                              event, to_string(choice.deviation),
-                                              joined(names, ", ")));
+      throw std::invalid_argument(
+          fmt::format("--schedule: before {}, '{}' is not possible; choose from {}", event,
+                      to_string(choice.deviation), joined(names, ", ")));
     }
     trace_.deviations.push_back(
         describe(choice.deviation, event, node, test_.long_fault, sees_timers_));
@@ -281,7 +281,7 @@ class ScheduledDirector : public Director {
       if (fault != Deviation::deaf) cut.insert({node, other});
       if (fault != Deviation::mute) cut.insert({other, node});
     }
-    // Faults may overlap, so each op has all links that are cut from then on.
+    // Faults may overlap, so each op lists all links that are currently cut.
     const auto record = [this] {
       const auto& cuts = context_->network.faults().cut;
       const Cut links(cuts.begin(), cuts.end());
@@ -305,7 +305,7 @@ class ScheduledDirector : public Director {
       cluster_->pause(node);
     else
       cluster_->kill(node);
-    // Faults may overlap, so each op has all nodes that are stopped from then on.
+    // Faults may overlap, so each op lists all nodes that are currently stopped.
     const auto record = [this, node, &kind](const std::string& f) {
       hasher_.add(node, f, context_->loop.now());
       Json nodes = Json::array();
@@ -419,10 +419,10 @@ class ScheduledDirector : public Director {
   const Schedule& schedule_;
   RunTrace& trace_;
   const StateHashes* known_;
-  /// Whether nodes report their timers. Processes do not: what waits for the next timer of a node
-  /// then waits as long as a fault lasts.
+  /// Whether nodes report their timers. Processes do not, so a wait for their next timer lasts as
+  /// long as a fault instead.
   const bool sees_timers_ = !is_traced(test_.options);
-  // Null until it begins.
+  // These are null until begin().
   const TestContext* context_ = nullptr;
   Cluster* cluster_ = nullptr;
   Workers* workers_ = nullptr;
@@ -431,7 +431,7 @@ class ScheduledDirector : public Director {
 
   std::uint32_t next_choice_point_ = 0;
   StateHasher hasher_;
-  std::map<std::string, int> messages_;  ///< how many of each sender, type and receiver
+  std::map<std::string, int> messages_;  ///< counts by sender, type and receiver
 
   std::vector<Held> held_;
   std::set<std::string> timer_first_;  ///< nodes whose messages wait for their next timer
@@ -439,10 +439,10 @@ class ScheduledDirector : public Director {
   std::map<std::uint64_t, ActiveFault> faults_;
   std::uint64_t last_fault_ = 0;
 
-  std::size_t begun_ = 0;  ///< operations
+  std::size_t begun_ = 0;  ///< operations started so far
   std::size_t ended_ = 0;
-  bool waits_for_timer_ = false;        ///< the next operation
-  std::optional<Time> next_operation_;  ///< when it begins, if that is decided
+  bool waits_for_timer_ = false;        ///< the next operation is deferred until a timer fires
+  std::optional<Time> next_operation_;  ///< when the next operation starts, if planned
 };
 
 }  // namespace

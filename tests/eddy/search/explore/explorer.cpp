@@ -99,7 +99,7 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options,
                                               : ExploredRun{{}, ExploredRun::End::failed, error};
         ++found.schedules;
         found.events += run.events;
-        found.notes.insert(run.notes.begin(), run.notes.end());
+        if (schedule.empty()) found.notes = run.notes;
         if (run.end == ExploredRun::End::failed) {
           found.failure = {schedule, run.anomalies};
           return found;

@@ -3,24 +3,46 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <memory>
 #include <optional>
-#include <set>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "tests/eddy/run/run.hpp"
-#include "tests/eddy/search/explore/director.hpp"
+#include "tests/eddy/search/explore/schedule.hpp"
 
 namespace eddy {
 
+/// A state of a run, as a hash.
+using StateHash = std::uint64_t;
+using StateHashes = std::unordered_set<StateHash>;
+
+/// Thrown to abort a run in a state whose successors another run has already explored.
+struct Pruned {};
+
+/// A point of a run at which it may deviate, and how.
+struct ChoicePoint {
+  std::uint32_t number;
+  StateHash state;
+  std::vector<Deviation> offered;
+};
+
+/// What a director records of its run.
+struct RunTrace {
+  Words deviations;                        ///< one sentence per deviation so far
+  std::vector<ChoicePoint> choice_points;  ///< those after the schedule's last deviation
+  std::uint64_t events = 0;                ///< of nodes and services
+};
+
+/// Returns the director of one schedule: the run deviates only at the schedule's choice points. A
+/// run that reaches a `known` state ends with Pruned. The arguments must outlive the director.
+std::shared_ptr<Director> make_director(const ExploredTest& test, const Schedule& schedule,
+                                        RunTrace& trace, const StateHashes* known = nullptr);
+
 /// One schedule, run to its end or to a known state.
 struct ExploredRun : RunTrace {
-  enum class End : std::uint8_t {
-    passed,
-    inconclusive,  ///< see Results::is_inconclusive()
-    failed,
-    pruned  ///< it reached a known state
-  };
+  enum class End : std::uint8_t { passed, inconclusive, failed, pruned };
 
   End end = End::failed;
   std::string anomalies;  ///< if it failed
@@ -33,8 +55,8 @@ ExploredRun run_schedule(const ExploredTest& test, const Schedule& schedule,
                          const StateHashes* known = nullptr);
 
 struct ExploreOptions {
-  std::uint64_t deviations = 2;  ///< per schedule, at most
-  /// Ends the exploration, roughly.
+  std::uint64_t deviations = 2;  ///< the maximum per schedule
+  /// The exploration stops soon after this many events.
   std::uint64_t max_events = std::numeric_limits<std::uint64_t>::max();
   unsigned processes = 1;
 };
@@ -43,7 +65,7 @@ struct ExploreOptions {
 struct LevelCounts {
   std::uint64_t total = 0;
   std::uint64_t run = 0;           ///< so far, including pruned ones
-  std::uint64_t pruned = 0;        ///< ended in a state of an earlier one
+  std::uint64_t pruned = 0;        ///< reached a state that an earlier run had reached
   std::uint64_t inconclusive = 0;  ///< see Results::is_inconclusive()
 };
 
@@ -54,10 +76,10 @@ struct Failure {
 
 struct Exploration {
   std::vector<LevelCounts> levels;  ///< by the number of deviations
-  std::uint64_t schedules = 0;      ///< that were run
+  std::uint64_t schedules = 0;      ///< how many have run
   std::uint64_t events = 0;
   std::optional<Failure> failure;  ///< the first with the fewest deviations
-  std::set<std::string> notes;     ///< of the regular schedule
+  Words notes;                     ///< about the nodes, from the regular schedule
   bool interrupted = false;
 };
 

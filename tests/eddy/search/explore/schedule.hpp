@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "tests/eddy/run/options.hpp"
-#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 
@@ -15,7 +14,7 @@ namespace eddy {
 struct ScriptedOperation {
   std::size_t thread;  ///< of the client
   Invocation invocation;
-  Time wait{0};  ///< the least time after the beginning of the operation before
+  Time wait{0};  ///< the minimum time since the previous operation started
 };
 
 using ClientScript = std::vector<ScriptedOperation>;
@@ -27,13 +26,20 @@ struct ExploredTest {
   Time long_fault = 1s;  ///< how long a node is cut off, paused or dead
 };
 
+/// Generates operations and assigns them to the threads round-robin. The first two are conflicting
+/// writes, and all use the same keys: a few operations of the usual load would rarely interact.
+ClientScript drawn_script(const TestOptions& options, std::size_t count);
+
+/// Returns a short script that contains each type of operation.
+ClientScript example_script(const TestOptions& options);
+
 /// Parses operations such as "n0 broadcast 1; wait 5000; n1 read": a node, an operation and its
-/// value as JSON. A node's clients do its operations in turn. Throws std::invalid_argument, with an
+/// value as JSON. A node's clients take turns. Throws std::invalid_argument, with an
 /// example for the workload.
 ClientScript parse_script(const TestOptions& options, const std::string& text);
 std::string to_string(const TestOptions& options, const ClientScript& script);
 
-/// What may happen at a choice point instead of the regular event. EXPLORE.md describes each.
+/// What may happen at a choice point instead of the regular event. schedule.cpp describes each one.
 enum class Deviation : std::uint8_t {
   lost,
   duplicated,

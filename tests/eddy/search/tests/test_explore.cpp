@@ -4,8 +4,8 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
-#include "tests/eddy/search/explore/drawn_script.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
+#include "tests/eddy/search/explore/schedule.hpp"
 
 // CMake defines EDDY_BROKEN_NODE as the path of a node that has a bug of choice, and PROGRAMS as
 // the directory of nodes in other languages.

@@ -1,11 +1,13 @@
-#include "tests/eddy/search/explore/drawn_script.hpp"
+// Generates, parses and prints the scripts of explored tests.
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <sstream>
 
-#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/search/explore/schedule.hpp"
 
 namespace eddy {
 namespace {
@@ -34,7 +36,7 @@ class ScriptGenerator {
     if (name_ == "lin-kv") return lin_kv(turn);
     if (name_ == "txn-rw-register") return transaction(turn, "w");
     if (name_ == "txn-list-append") return transaction(turn, "append");
-    // In other workloads, including users' own, the final operation is the read.
+    // In other workloads, including custom ones, the final operation is the read.
     Invocation drawn = workload_.next(turn.thread, random_);
     for (int tries = 20; tries > 0 && turn.writes && !drawn.f.empty() && drawn.f == read_; --tries)
       drawn = workload_.next(turn.thread, random_);
@@ -42,7 +44,7 @@ class ScriptGenerator {
   }
 
  private:
-  /// With powers of two, a sum shows which adds it has.
+  /// With powers of two, a sum shows which adds it includes.
   Invocation counter(const Turn& turn) {
     if (!turn.writes) return {"read"};
     const std::int64_t delta = std::int64_t{1} << last_value_++ % 16;
@@ -99,6 +101,75 @@ bool has_form_of(const Json& value, const Json& example) {
   return std::equal(value.begin(), value.end(), example.begin(), example.end(), has_form_of);
 }
 
+/// Rejects unknown operations and malformed values, for which the node would otherwise be blamed.
+void check_script(const TestOptions& options, const ClientScript& script) {
+  ClientScript examples = example_script(options);
+  if (options.workload == "kafka") examples.push_back({0, {"crash"}});
+  Words names;
+  for (const ScriptedOperation& each : examples) names.push_back(each.invocation.f);
+  for (const auto& [thread, invocation, wait] : script) {
+    const std::string& f = invocation.f;
+    const Json& value = invocation.value;
+    const auto name = std::ranges::find(names, f);
+    require(name != names.end(), fmt::format("--script: {} has no operation '{}'{}",
+                                             options.workload, f, suggestion(f, names)));
+    const Json& example = examples[static_cast<std::size_t>(name - names.begin())].invocation.value;
+    bool fits =
+        example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
+    if (f == "add" && options.workload.ends_with("-counter")) fits = is_int64(value);
+    require(fits,
+            fmt::format("--script: {} needs {}", f,
+                        example.is_null() ? "no value" : "a value like " + json_text(example)));
+  }
+}
+
+ScriptedOperation parse_operation(const std::vector<std::string>& nodes, const std::string& text) {
+  std::istringstream words(text);
+  std::string node;
+  std::string value;
+  ScriptedOperation operation{};
+  words >> node >> operation.invocation.f;
+  std::getline(words, value);
+  const auto position = std::find(nodes.begin(), nodes.end(), node);
+  require(position != nodes.end() && !operation.invocation.f.empty(),
+          fmt::format("--script: '{}' is not a node and an operation", text));
+  operation.thread = static_cast<std::size_t>(position - nodes.begin());
+  try {
+    if (!trimmed(value).empty()) operation.invocation.value = parse_exactly(trimmed(value));
+  } catch (const std::exception&) {
+    throw std::invalid_argument(fmt::format("--script: the value in '{}' is not JSON", text));
+  }
+  return operation;
+}
+
+ClientScript parse_operations(const TestOptions& options, const std::string& text) {
+  const auto nodes = node_ids(options);
+  const auto threads = static_cast<std::size_t>(worker_count(options));
+  const std::size_t clients = threads / nodes.size();  // of each node
+  std::map<std::size_t, std::size_t> operations;       // so far, by node
+  ClientScript script;
+  Time wait{0};
+  for (const std::string& line : split(text, ';')) {
+    if (trimmed(line).empty()) continue;
+    std::istringstream words(line);
+    std::string word;
+    std::int64_t ms = 0;
+    if (words >> word >> ms && word == "wait" && ms >= 0 && (words >> std::ws).eof()) {
+      wait = std::chrono::milliseconds(ms);
+      continue;
+    }
+    script.push_back(parse_operation(nodes, trimmed(line)));
+    script.back().wait = std::exchange(wait, Time(0));
+    std::size_t& thread = script.back().thread;  // that of the node's first client
+    require(thread < threads,
+            fmt::format("--script: {} has no client; use a higher --concurrency", nodes[thread]));
+    if (clients > 1) thread += operations[thread]++ % clients * nodes.size();
+  }
+  require(!script.empty(), "--script: the script has no operations");
+  if (!workload_kind(options.workload).checker.is_custom) check_script(options, script);
+  return script;
+}
+
 }  // namespace
 
 ClientScript drawn_script(const TestOptions& options, std::size_t count) {
@@ -131,25 +202,26 @@ ClientScript example_script(const TestOptions& options) {
   return example;
 }
 
-void check_script(const TestOptions& options, const ClientScript& script) {
-  ClientScript examples = example_script(options);
-  if (options.workload == "kafka") examples.push_back({0, {"crash"}});
-  Words names;
-  for (const ScriptedOperation& each : examples) names.push_back(each.invocation.f);
-  for (const auto& [thread, invocation, wait] : script) {
-    const std::string& f = invocation.f;
-    const Json& value = invocation.value;
-    const auto name = std::ranges::find(names, f);
-    require(name != names.end(),
-            fmt::format("--script: {} has no operation '{}'", options.workload, f));
-    const Json& example = examples[static_cast<std::size_t>(name - names.begin())].invocation.value;
-    bool fits =
-        example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
-    if (f == "add" && options.workload.ends_with("-counter")) fits = is_int64(value);
-    require(fits,
-            fmt::format("--script: {} needs {}", f,
-                        example.is_null() ? "no value" : "a value like " + json_text(example)));
+ClientScript parse_script(const TestOptions& options, const std::string& text) {
+  try {
+    return parse_operations(options, text);
+  } catch (const std::invalid_argument& error) {
+    throw std::invalid_argument(
+        fmt::format("{}\nAn example for {}: --script {}", error.what(), workload_name(options),
+                    shell_word(to_string(options, example_script(options)))));
   }
+}
+
+std::string to_string(const TestOptions& options, const ClientScript& script) {
+  const auto nodes = node_ids(options);
+  std::string text;
+  for (const auto& [thread, invocation, wait] : script) {
+    if (!text.empty()) text += "; ";
+    if (wait > Time(0)) text += fmt::format("wait {}; ", wait / 1ms);
+    text += nodes[thread % nodes.size()] + ' ' + invocation.f;
+    if (!invocation.value.is_null()) text += ' ' + json_text(invocation.value);
+  }
+  return text;
 }
 
 }  // namespace eddy
