@@ -14,69 +14,58 @@ std::vector<Flag> test_flags(TestOptions& test) {
   return {
       {.name = "workload",
        .variable = &test.workload,
-       .help = fmt::format("what to test: {}, or a program of your own: ./bank.py",
+       .help = fmt::format("one of {}; or the path of a custom workload",
                            joined(workload_names(), ", ")),
        .letter = 'w'},
-      {"bin", &test.bin,
-       "the node's program; it gets the arguments after -- (default with --simulate: this "
-       "project's solution)"},
+      {"bin", &test.bin, "the node's program (default in virtual time: this project's solution)"},
       {"simulate", &test.simulate, "run the nodes in virtual time"},
       {"node-count", &test.node_count, "number of nodes: n0, n1, ...", 1, 10'000},
       {"nodes", &test.node_names, "names of the nodes, comma-separated"},
       {"concurrency", &test.concurrency, "number of clients: 4, or 2n for two per node"},
-      {"rate", &test.rate, "operations per second, of all clients together"},
+      {"rate", &test.rate, "total operations per second"},
       {"time-limit", &test.time_limit_s, "how long to generate load, in seconds", 0.0001, 1e6},
-      {"seed", &test.seed, "seed for all random choices (default: a new one)", 0, 0x1p64},
+      {"seed", &test.seed, "seed for all random choices (default: random)", 0, 0x1p64},
       {.name = "topology",
        .variable = &test.topology,
-       .help = "neighbours that broadcast suggests to the nodes",
+       .help = "topology that the broadcast workload suggests",
        .choices = {"line", "grid", "tree", "tree2", "tree3", "tree4", "total"}},
-      {"key-count", &test.key_count, "number of keys in use at a time (kafka, txn)", 1, 100'000},
-      {"max-txn-length", &test.max_txn_length, "maximum number of operations in a transaction", 1,
-       10'000},
-      {"max-writes-per-key", &test.max_writes_per_key, "maximum number of writes to a key (txn)",
-       1},
-      {"operations", &test.operations,
-       "run only some of the operations, numbered from 0: 0-4,9,17; or none", 0, 1e7},
+      {"key-count", &test.key_count, "number of active keys (kafka, txn; default: 10)", 1, 100'000},
+      {"max-txn-length", &test.max_txn_length, "maximum operations per transaction", 1, 10'000},
+      {"max-writes-per-key", &test.max_writes_per_key, "maximum writes per key (kafka, txn)", 1},
+      {"operations", &test.operations, "run only these operations: 0-4,9,17, or none", 0, 1e7},
       {"latency", &test.latency_ms, "mean latency between nodes, and to services, in ms"},
       {.name = "latency-dist",
        .variable = &test.latency_distribution,
-       .help = "distribution of the latencies (uniform: from 0 to twice the mean)",
+       .help = "distribution of the latencies",
        .choices = {"constant", "uniform", "exponential"}},
       {.name = "delivery",
        .variable = &test.delivery,
-       .help =
-           "whether a message in transit delays later ones, as in Maelstrom (hol), or not (ideal)",
+       .help = "with head-of-line blocking, as in Maelstrom, or without",
        .choices = {"hol", "ideal"}},
-      {"lateness", &test.lateness_ms,
-       "simulate a busy machine, where processes wake up late: 95 % of the time by less than this "
-       "many ms"},
+      {"lateness", &test.lateness_ms, "delay wake-ups at random; the 95th percentile in ms"},
       {.name = "nemesis",
        .variable = &test.faults,
        .help = "faults to inject, comma-separated",
        .choices = fault_names()},
       {"nemesis-interval", &test.nemesis_interval_s,
-       "mean time between the start and the end of a fault, in seconds", 0.001, 1e6},
+       "mean duration of a fault and of the gap between faults, in seconds", 0.001, 1e6},
       {"targeted", &test.targeted,
-       "as in `eddy fuzz`: begin short faults right after a message, aim them at its sender or the "
-       "busiest node, and send operations in bursts"},
-      {"p-loss", &test.p_loss, "probability that the fault `loss` loses a message", 0, 1},
-      {"p-duplicate", &test.p_duplicate, "probability that the fault `duplicate` repeats a message",
-       0, 1},
+       "aim short faults at active nodes and send operations in bursts, as `eddy fuzz` does"},
+      {"p-loss", &test.p_loss, "probability that `loss` drops a message", 0, 1},
+      {"p-duplicate", &test.p_duplicate, "probability that `duplicate` repeats a message", 0, 1},
       {.name = "crash-tolerance",
        .variable = &test.crash_tolerance,
-       .help =
-           "what must outlast crashes: what the survivors have acknowledged or read, or all "
-           "that was acknowledged (default with crash-stop: what the node declares, or durable)",
+       .help = "which data must survive a crash: what surviving nodes acknowledged or read, or "
+               "everything acknowledged. With crash-stop, the default is what the node declares, "
+               "or else durable. Values",
        .choices = {"survivors", "durable"}},
       {"availability", &test.availability,
-       "fail if a smaller share of the operations succeeds: 0.99, or total for all", 0, 1},
+       "minimum fraction of operations that must succeed, or `total`", 0, 1},
       {"strict", &test.strict,
-       "use a load that exposes more, and also fail for mistakes that Maelstrom lets pass, such as "
-       "values that nobody wrote"},
+       "test more strictly than Maelstrom, e.g. reject values that nobody wrote"},
       {.name = "consistency-models",
        .variable = &test.consistency_models,
-       .help = "what transactions must satisfy, comma-separated",
+       .help = "models that transactions must satisfy, comma-separated",
        .choices = consistency_model_names(),
        .convert = canonical_model_name},
       {"log-stderr", &test.log_stderr, "print what the nodes log"},
@@ -140,7 +129,7 @@ std::string changed_options(TestOptions options, TestOptions defaults) {
   std::string text = fmt::format(" -w {} --seed {}", shell_word(options.workload), options.seed);
   defaults.workload = options.workload;
   defaults.seed = options.seed;
-  // A smaller test may have lost a fault, and the command must not have its option then.
+  // A smaller test may have lost a fault, whose option would then be rejected.
   if (!contains(options.faults, "loss")) options.p_loss = defaults.p_loss;
   if (!contains(options.faults, "duplicate")) options.p_duplicate = defaults.p_duplicate;
   if (!options.node_names.empty()) {

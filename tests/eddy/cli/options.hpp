@@ -11,10 +11,10 @@
 
 namespace eddy {
 
-/// The options of a test. They set the fields of this object.
+/// Returns the flags that set the fields of `test`.
 std::vector<Flag> test_flags(TestOptions& test);
 
-/// Returns only the named options.
+/// Returns only the named flags.
 std::vector<Flag> test_flags(TestOptions& test, const Words& names);
 
 std::vector<Flag> concatenated(std::initializer_list<std::vector<Flag>> tables);
@@ -26,13 +26,13 @@ void check_given(TestOptions& options, const std::set<std::string>& given);
 
 Json to_json(TestOptions options);
 
-/// The command that runs exactly this test again, for a shell.
+/// Returns the shell command that reproduces the test.
 std::string command_line(const TestOptions& options);
 
-/// The options that differ from these defaults: " -w echo --seed 1 --rate 10".
+/// Formats the options that differ from the defaults: " -w echo --seed 1 --rate 10".
 std::string changed_options(TestOptions options, TestOptions defaults);
 
-/// The node's arguments at the end of a command: " -- --durable", or nothing.
+/// Formats the node's arguments: " -- --durable", or nothing.
 std::string node_arguments(const TestOptions& options);
 
 }  // namespace eddy
