@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "tests/eddy/check/crash_tolerance.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 namespace eddy {
@@ -163,15 +162,15 @@ Results check_test(const Trial& trial) {
     of_survivors = history_of_survivors(history);
   const History& promised = of_survivors ? *of_survivors : history;
   Results results = check_workload(checker, history, promised, {options.consistency_models});
-  check_end(history, trial.main_phase + 5s, results.workload);
-  results.others = {{"stats", check_stats(history, results)},
-                    {"availability", check_availability(trial, results.stats)}};
+  check_final_ops(history, trial.main_phase + 5s, results.workload);
+  results.other_checks = {{"stats", check_stats(history, results)},
+                          {"availability", check_availability(trial, results.stats)}};
   results.passes_maelstrom = !tolerance && worst_verdict(results) == Verdict::valid;
   if (tolerance && trial.first_final && results.workload.count("lost") == 0)
     results.other_checks["crash-tolerance"] =
         check_crash_tolerance(checker, promised, *trial.first_final);
-  add_extra_checks(trial, results.others);
-  conclude(history, options.strict, results);
+  add_extra_checks(trial, results.other_checks);
+  set_verdict(history, options.strict, results);
   results.faults_explain = !results.passed() && faults_explain(trial, results);
   results.notes = notes_on_trial(trial, results);
   return results;

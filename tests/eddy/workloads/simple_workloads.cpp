@@ -37,11 +37,12 @@ Workload make_unique_ids(const WorkloadOptions&) {
 
 /// The final operations of workloads that store nothing: after faults, they show whether each node
 /// serves requests again.
-std::vector<Invocation> probe_after_faults(const History& history, Invocation probe) {
-  const auto is_fault = [](const Op& op) { return op.process == nemesis_process; };
-  if (std::ranges::none_of(history, is_fault)) return {};
+auto probe_after_faults(Invocation probe) {
   probe.final = true;
-  return {probe};
+  return [probe](const History& history) {
+    const auto is_fault = [](const Op& op) { return op.process == nemesis_process; };
+    return std::vector<Invocation>(std::ranges::any_of(history, is_fault) ? 1 : 0, probe);
+  };
 }
 
 using Indices = std::vector<std::size_t>;
@@ -164,7 +165,7 @@ void use_large_deltas(Workload& workload) {
   };
 }
 
-Workload make_counter(const WorkloadOptions& options, Invocation (*next)(int, Random&)) {
+Workload make_counter(Invocation (*next)(int, Random&), const WorkloadOptions& options) {
   Workload workload = {.next = next,
                        .client = counter_client,
                        .next_final = each_thread({{.f = "read", .final = true}})};
@@ -174,36 +175,17 @@ Workload make_counter(const WorkloadOptions& options, Invocation (*next)(int, Ra
 
 }  // namespace
 
-WorkloadKind echo_kind() {
-  return {.checker = echo_checker(), .make = make_echo, .final_reads = [](const History& history) {
-            return probe_after_faults(history, {"echo", "Are you still there?"});
-          }};
-}
-
-WorkloadKind unique_ids_kind() {
-  return {.checker = unique_ids_checker(),
-          .make = make_unique_ids,
-          .final_reads = [](const History& history) {
-            return probe_after_faults(history, {"generate", nullptr});
-          }};
-}
-
-WorkloadKind broadcast_kind() {
-  return {broadcast_checker(), make_broadcast};
-}
-
-WorkloadKind g_set_kind() {
-  return {g_set_checker(), make_g_set};
-}
-
-WorkloadKind g_counter_kind() {
-  return {g_counter_checker(),
-          [](const auto& options) { return make_counter(options, next_g_counter); }};
-}
-
-WorkloadKind pn_counter_kind() {
-  return {pn_counter_checker(),
-          [](const auto& options) { return make_counter(options, next_pn_counter); }};
+std::vector<WorkloadKind> simple_kinds() {
+  return {{.checker = checker_of("echo"),
+           .make = make_echo,
+           .final_reads = probe_after_faults({"echo", "Are you still there?"})},
+          {.checker = checker_of("unique-ids"),
+           .make = make_unique_ids,
+           .final_reads = probe_after_faults({"generate"})},
+          {checker_of("broadcast"), make_broadcast},
+          {checker_of("g-set"), make_g_set},
+          {checker_of("g-counter"), std::bind_front(make_counter, next_g_counter)},
+          {checker_of("pn-counter"), std::bind_front(make_counter, next_pn_counter)}};
 }
 
 }  // namespace eddy

@@ -111,8 +111,8 @@ void check_script(const TestOptions& options, const ClientScript& script) {
     const std::string& f = invocation.f;
     const Json& value = invocation.value;
     const auto name = std::ranges::find(names, f);
-    require(name != names.end(), fmt::format("--script: {} has no operation '{}'{}",
-                                             options.workload, f, suggestion(f, names)));
+    require(name != names.end(),
+            fmt::format("--script: {} has no operation '{}'", options.workload, f));
     const Json& example = examples[static_cast<std::size_t>(name - names.begin())].invocation.value;
     bool fits =
         example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
