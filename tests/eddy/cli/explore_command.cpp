@@ -81,7 +81,7 @@ int run_in_store(const ExploredTest& test, const Schedule& schedule,
   SavedTest saved(store, store.directory(), schedule_command(test, schedule));
   RunTrace trace;
   saved.run(test.options, {.director = make_director(test, schedule, trace)});
-  saved.record_schedule(trace.deviations);
+  saved.write_results({{"schedule", trace.deviations}});
   std::cout << "schedule    " << to_string(schedule) << '\n';
   for (const std::string& sentence : trace.deviations) std::cout << "  - " << sentence << '\n';
   std::cout << summary(saved.trial());

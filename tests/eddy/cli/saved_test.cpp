@@ -26,7 +26,7 @@ void SavedTest::run(const TestOptions& options, Hooks hooks) {
     store_.attempt([&] { std::filesystem::create_directories(directory_); });
     store_.write(directory_ / "history.jsonl", to_jsonl(trial_.history));
     store_.attempt([&] { write_messages(directory_, messages, trial_.began); });
-    write_results(results_json());
+    write_results();
     if (trial_.results.passed()) return;
     const Timeline events = timeline(trial_, messages);
     store_.write(directory_ / "timeline.txt", printable(joined(events.lines, "\n")) + '\n');
@@ -49,31 +49,23 @@ void SavedTest::run(const TestOptions& options, Hooks hooks) {
 void SavedTest::record_error(const TestOptions& options, const std::string& error) {
   trial_.options = options;
   trial_.results = results_of_error(options, error);
-  write_results(results_json());
+  write_results();
 }
 
-void SavedTest::record_schedule(const Words& deviations) {
-  Json results = results_json();
-  results["schedule"] = deviations;
-  write_results(results);
-}
-
-Json SavedTest::results_json() const {
+void SavedTest::write_results(const Json& extra) {
   const TestOptions& options = trial_.options;
   Json json = to_json(trial_.results);
   json["options"] = to_json(options);
   json["again"] = command_;
   json["build"] = build_text();
-  if (!trial_.results.error.empty()) return json;
-  json["net"] = trial_.traffic.to_json();
-  json["rate"] = {{"target", options.rate}, {"achieved", trial_.rate()}};
-  if (!options.simulate)
-    json["lateness"] = {{"wake-ms", glomers::to_ms(trial_.lag)}, {"matters", trial_.was_busy()}};
-  return json;
-}
-
-void SavedTest::write_results(const Json& results) {
-  store_.write(directory_ / "results.json", json_text(results, 2) + '\n');
+  if (trial_.results.error.empty()) {
+    json["net"] = trial_.traffic.to_json();
+    json["rate"] = {{"target", options.rate}, {"achieved", trial_.rate()}};
+    if (!options.simulate)
+      json["lateness"] = {{"wake-ms", glomers::to_ms(trial_.lag)}, {"matters", trial_.was_busy()}};
+  }
+  json.update(extra);
+  store_.write(directory_ / "results.json", json_text(json, 2) + '\n');
 }
 
 void SavedTest::show(bool shrinks) {

@@ -23,8 +23,8 @@ class SavedTest {
   /// Writes the results of a test whose process has died.
   void record_error(const TestOptions& options, const std::string& error);
 
-  /// Adds the deviations of an explored schedule to results.json.
-  void record_schedule(const Words& deviations);
+  /// Writes results.json again, with the fields of `extra` added.
+  void write_results(const Json& extra = Json::object());
 
   const Trial& trial() const { return trial_; }
 
@@ -34,8 +34,6 @@ class SavedTest {
   void show(bool shrinks);
 
  private:
-  Json results_json() const;
-  void write_results(const Json& results);
   bool try_shrinking();
   bool show_smallest();
 
