@@ -70,12 +70,12 @@ void SavedTest::write_results(const Json& extra) {
 
 void SavedTest::show(bool shrinks) {
   const bool is_shrunk = shrinks && can_shrink(trial_) && try_shrinking();
-  const bool has_report = store_.attempt([&] { write_report(directory_); });
+  const bool wrote_report = store_.attempt([&] { write_report(directory_); });
   if (is_shrunk) return;  // the smallest test has been shown instead
 
   for (const std::string& line : excerpt_) std::cout << line << '\n';
   std::cout << "again       " << command_ << std::endl;
-  if (has_report)
+  if (wrote_report)
     std::cout << "report      " << directory_.string() << "/report.html (open it in a browser)"
               << std::endl;
 }

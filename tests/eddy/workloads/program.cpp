@@ -92,7 +92,7 @@ std::string read_lines_from(const Words& command, const std::string& input, Time
 }
 
 /// What a program has printed for one test.
-struct Requests {
+struct ProgramRequests {
   std::vector<Request> set_up;
   std::vector<Invocation> load;  ///< at least as many as the test may need, or all
   std::vector<Invocation> final_operations;
@@ -114,7 +114,7 @@ Json body_of(const Invocation& invocation) {
   return body;
 }
 
-void add_request(const std::string& line, Requests& requests) {
+void add_request(const std::string& line, ProgramRequests& requests) {
   const Json json = parse_exactly(line, max_message_nesting);
   const Json* const set_up = find_ptr(json, "setup");
   const Json* const final = find_ptr(json, "final");
@@ -130,10 +130,10 @@ void add_request(const std::string& line, Requests& requests) {
 
 /// Runs the program until it has printed enough requests. This is done before the test, so that a
 /// slow program delays nothing.
-Requests read_requests(const Words& command, std::size_t count) {
+ProgramRequests read_requests(const Words& command, std::size_t count) {
   constexpr std::size_t max_other_requests = 10'000;  // the output may be infinite
   const std::string name = joined(command, " ");
-  Requests requests;
+  ProgramRequests requests;
   std::size_t number = 0;
   const std::string failure = read_lines_from(command, "", 30s, [&](const std::string& line) {
     ++number;
@@ -155,11 +155,11 @@ Requests read_requests(const Words& command, std::size_t count) {
 }
 
 /// Caches the last result of read_requests(), because shrinking reruns one seed many times.
-std::shared_ptr<const Requests> requests_of(const Words& command, std::size_t count) {
+std::shared_ptr<const ProgramRequests> requests_of(const Words& command, std::size_t count) {
   static std::pair<Words, std::size_t> last;
-  static std::shared_ptr<const Requests> requests;
+  static std::shared_ptr<const ProgramRequests> requests;
   if (last.first != command || last.second < count) {
-    requests = std::make_shared<const Requests>(read_requests(command, count));
+    requests = std::make_shared<const ProgramRequests>(read_requests(command, count));
     last = {command, count};
   }
   return requests;
