@@ -1,12 +1,20 @@
 #include "tests/eddy/cluster/nemesis.hpp"
 
 #include <algorithm>
-#include <iterator>
-#include <map>
 #include <utility>
 
 namespace eddy {
 namespace {
+
+/// A node cannot tell how long a request has waited for it. After a longer pause, or a longer
+/// downtime followed by a pause, it would reply to clients that have left.
+constexpr Time max_targeted_pause = 3s;
+constexpr Time max_targeted_downtime = 1s;
+
+/// If nodes have sent each other nothing for this long, messages to services and clients count.
+constexpr Time max_peer_silence = 3s;
+
+constexpr Time silence_before_news = 300ms;
 
 std::size_t majority(std::size_t count) {
   return count / 2 + 1;
@@ -17,12 +25,12 @@ Nodes shuffled(Nodes nodes, Random& random) {
   return nodes;
 }
 
-/// Cuts all links between a number of random nodes and the others.
-Cut isolate(const Nodes& nodes, std::size_t size, Random& random) {
-  const Nodes order = shuffled(nodes, random);
+/// Cuts the links, in both directions, between the first `inside` nodes and the nodes from index
+/// `first_outside` on.
+Cut cut_between(const Nodes& order, std::size_t inside, std::size_t first_outside) {
   Cut cut;
-  for (std::size_t i = 0; i < size; ++i)
-    for (std::size_t j = size; j < order.size(); ++j) {
+  for (std::size_t i = 0; i < inside; ++i)
+    for (std::size_t j = first_outside; j < order.size(); ++j) {
       cut.insert({order[i], order[j]});
       cut.insert({order[j], order[i]});
     }
@@ -42,10 +50,11 @@ Cut ring_of_majorities(const Nodes& nodes, Random& random) {
   return cut;
 }
 
-/// The victim, followed by the other nodes in random order.
-Nodes victim_first(const Nodes& nodes, const std::string& victim, Random& random) {
-  Nodes order = shuffled(nodes, random);
-  std::iter_swap(order.begin(), std::ranges::find(order, victim));
+/// Returns the nodes in random order, except that the victim, if any, comes first.
+Nodes victim_first(const FaultTarget& target, Random& random) {
+  Nodes order = shuffled(target.cluster.ids(), random);
+  if (!target.victim.empty())
+    std::iter_swap(order.begin(), std::ranges::find(order, target.victim));
   return order;
 }
 
@@ -55,13 +64,10 @@ Partition partition_around(const Nodes& order, Random& random) {
   const auto shape = count < 3 ? 0 : random.below(3);
   const std::size_t inside = shape == 1 ? count / 2 : 1;
   const std::size_t first_outside = shape == 2 ? 2 + random.below(count - 2) : inside;
-  Cut cut;
-  for (std::size_t i = 0; i < inside; ++i)
-    for (std::size_t j = first_outside; j < count; ++j) {
-      cut.insert({order[i], order[j]});
-      cut.insert({order[j], order[i]});
-    }
-  return {shape == 2 ? "bridge" : inside > 1 ? "majority" : "one", cut};
+  return {shape == 2   ? "bridge"
+          : inside > 1 ? "majority"
+                       : "one",
+          cut_between(order, inside, first_outside)};
 }
 
 /// Cuts the links from the first node, those to it, or a single one.
@@ -76,24 +82,19 @@ Partition one_way_around(const Nodes& order, Random& random) {
   return {kind == 1 ? "mute" : "deaf", cut};
 }
 
-// How each fault begins and ends. -----------------------------------------------------------------
-
-/// Two faults may cut the same link; each ends only its own cuts.
+/// Two faults may cut the same link. Healing one removes only its own cuts.
 template <auto draw, auto draw_around>
 Fault cut_links(const FaultTarget& target, Random& random) {
-  const Nodes& nodes = target.cluster.ids();
   const Partition partition = target.victim.empty()
-                                  ? draw(nodes, random)
-                                  : draw_around(victim_first(nodes, target.victim, random), random);
+                                  ? draw(target.cluster.ids(), random)
+                                  : draw_around(victim_first(target, random), random);
   target.network.faults().add_cut(partition.cut);
   return {{{"shape", partition.shape}, {"cut", partition.cut}},
           [=] { target.network.faults().remove_cut(partition.cut); }};
 }
 
 Fault stall_links(const FaultTarget& target, Random& random) {
-  const Nodes& nodes = target.cluster.ids();
-  const Nodes order =
-      target.victim.empty() ? shuffled(nodes, random) : victim_first(nodes, target.victim, random);
+  const Nodes order = victim_first(target, random);
   const Partition partition =
       random.below(4) == 0 ? one_way_around(order, random) : partition_around(order, random);
   target.network.stall(partition.cut);
@@ -108,27 +109,29 @@ Fault set_until_healed(T& field, T setting, const Json& value) {
   return {value, [&field] { field = T(); }};
 }
 
+Fault set_probability(double& field, double probability) {
+  return set_until_healed(field, probability, probability);
+}
+
 Fault lose_messages(const FaultTarget& target, Random&) {
-  return set_until_healed(target.network.faults().loss, target.p_loss, target.p_loss);
+  return set_probability(target.network.faults().loss, target.p_loss);
 }
 
 Fault duplicate_messages(const FaultTarget& target, Random&) {
-  return set_until_healed(target.network.faults().duplicate, target.p_duplicate,
-                          target.p_duplicate);
+  return set_probability(target.network.faults().duplicate, target.p_duplicate);
 }
 
 Fault reorder_messages(const FaultTarget& target, Random&) {
-  constexpr double probability = 0.1;
-  return set_until_healed(target.network.faults().reorder, probability, probability);
+  return set_probability(target.network.faults().reorder, 0.1);
 }
 
 Fault hold_messages(const FaultTarget& target, Random& random) {
   constexpr double probabilities[] = {0.1, 0.3, 0.6};
   const double probability = probabilities[random.below(std::size(probabilities))];
-  return set_until_healed(target.network.faults().hold, probability, probability);
+  return set_probability(target.network.faults().hold, probability);
 }
 
-/// One link, or all links of a node.
+/// Slows down one link, or all links of a node.
 Fault slow_down(const FaultTarget& target, Random& random) {
   const Nodes& nodes = target.cluster.ids();
   const std::string& from = nodes[random.below(nodes.size())];
@@ -137,7 +140,7 @@ Fault slow_down(const FaultTarget& target, Random& random) {
   return set_until_healed(target.network.faults().slow_links, {{from, to}}, {from, to});
 }
 
-/// All services at once, as most nodes use only one of them.
+/// Affects all services at once, because most nodes use only one.
 Fault disturb_services(const FaultTarget& target, Random& random) {
   LinkFaults& faults = target.network.faults();
   const auto how = random.below(3);
@@ -208,16 +211,11 @@ Fault inject(const FaultKind& kind, const FaultTarget& target, Random& random) {
 }
 
 Partition draw_partition(const Nodes& nodes, Random& random) {
-  switch (random.below(4)) {
-    case 0:
-      return {"one", isolate(nodes, 1, random)};
-    case 1:
-      return {"majority", isolate(nodes, nodes.size() / 2, random)};
-    case 2:
-      return {"minority-third", isolate(nodes, (nodes.size() - 1) / 3, random)};
-    default:
-      return {"majorities-ring", ring_of_majorities(nodes, random)};
-  }
+  const auto shape = random.below(4);
+  if (shape == 3) return {"majorities-ring", ring_of_majorities(nodes, random)};
+  const char* const names[] = {"one", "majority", "minority-third"};
+  const std::size_t sizes[] = {1, nodes.size() / 2, (nodes.size() - 1) / 3};
+  return {names[shape], cut_between(shuffled(nodes, random), sizes[shape], sizes[shape])};
 }
 
 Partition draw_one_way(const Nodes& nodes, Random& random) {
@@ -250,14 +248,14 @@ void Nemesis::start(const std::vector<std::string>& faults) {
       schedule(scheduled, Time(0));
     else if (random_.chance(2.0 / 3))
       scheduled.timer = loop_.after(random_.between(Time(0), 4 * interval_),
-                                    [this, &scheduled] { strike(scheduled); });
+                                    [this, &scheduled] { inject_permanent(scheduled); });
   }
 }
 
 void Nemesis::suspend() {
   for (ScheduledFault& scheduled : faults_) {
     loop_.cancel(scheduled.timer);
-    if (scheduled.kind.has(FaultKind::permanent)) strike(scheduled);
+    if (scheduled.kind.has(FaultKind::permanent)) inject_permanent(scheduled);
   }
 }
 
@@ -274,8 +272,8 @@ void Nemesis::schedule(ScheduledFault& scheduled, Time delay) {
   });
 }
 
-void Nemesis::strike(ScheduledFault& scheduled) {
-  if (std::exchange(scheduled.has_struck, true)) return;
+void Nemesis::inject_permanent(ScheduledFault& scheduled) {
+  if (std::exchange(scheduled.was_injected, true)) return;
   record_(scheduled.kind.begin_f, inject(scheduled.kind, target_, random_).value);
 }
 
@@ -284,12 +282,149 @@ void Nemesis::toggle(ScheduledFault& scheduled) {
     std::exchange(scheduled.heal, nullptr)();
     return record_(scheduled.kind.end_f, nullptr);
   }
-  // As in Maelstrom. On a busy machine an interpreter might otherwise never finish starting. And a
-  // node that one fault has killed must not be started at the end of the other one.
+  // As in Maelstrom, wait until all nodes are up. Otherwise an interpreter on a busy machine might
+  // never finish starting, and healing one fault could restart a node that another one killed.
   if (scheduled.kind.has(FaultKind::kills) && !target_.cluster.all_are_up()) return;
   const Fault fault = inject(scheduled.kind, target_, random_);
   scheduled.heal = fault.heal;
   record_(scheduled.kind.begin_f, fault.value);
+}
+
+void TargetedNemesis::start(const std::vector<std::string>& faults) {
+  std::uint64_t seed = seed_;
+  for (const std::string& name : fault_names()) {
+    ++seed;
+    if (!contains(faults, name) || fault_kind(name).has(FaultKind::permanent)) continue;
+    AimedFault& fault = faults_.emplace_back(AimedFault{fault_kind(name), Random(seed)});
+    fault.max_wait_for_news = 2 * static_cast<int>(fault.random.below(3)) * interval_;
+    wait(fault);
+  }
+}
+
+void TargetedNemesis::stop() {
+  is_stopped_ = true;
+  for (AimedFault& fault : faults_) reset(fault);
+}
+
+void TargetedNemesis::observe(const NetworkEvent& event) {
+  if (is_stopped_ || faults_.empty() || event.kind != NetworkEvent::Kind::sent) return;
+  const Nodes& nodes = target_.cluster.ids();
+  const std::string& sender = event.message.src;
+  if (!contains(nodes, sender)) return;
+  if (contains(nodes, event.message.dest)) {
+    Time& last = last_sent_[{sender, std::string(type_of(event.message.body))}];
+    if (event.time > std::exchange(last, event.time) + silence_before_news) on_news(sender);
+    for (auto& [node, count] : activity_) count *= 0.9;
+    activity_[sender] += 1;
+    last_peer_message_ = event.time;
+  } else if (event.time < last_peer_message_ + max_peer_silence) {
+    return;
+  }
+  for (AimedFault& fault : faults_)
+    if (fault.countdown > 0 && --fault.countdown == 0) aim(fault, sender);
+}
+
+void TargetedNemesis::on_news(const std::string& sender) {
+  const std::string origin = std::exchange(disrupted_sender_, "");
+  if (!origin.empty() && origin != sender) return restart_witness(sender, origin);
+  for (AimedFault& fault : faults_) {
+    const bool stops = fault.kind.has(FaultKind::stops);
+    if (!fault.awaits_news || !fault.random.chance(stops ? 0.15 : 0.5)) continue;
+    if (stops) {  // deferred, because the node's handler is still running
+      begin_after(fault, sender, Time(0), draw_duration(fault));
+    } else {  // in time to affect the news itself
+      reset(fault);
+      begin(fault, sender, draw_duration(fault));
+    }
+    if (fault.kind.has(FaultKind::between_nodes)) disrupted_sender_ = sender;
+  }
+}
+
+/// A fault may have kept the news of `origin` from all nodes but the first that reacts to it.
+/// Restarts that node, and pauses `origin` so that it cannot repeat what the node has forgotten.
+void TargetedNemesis::restart_witness(const std::string& witness, const std::string& origin) {
+  const auto kill = std::ranges::find_if(faults_, [](const AimedFault& fault) {
+    return fault.kind.has(FaultKind::kills) && !fault.heal;
+  });
+  if (kill == faults_.end()) return;
+  begin_after(*kill, witness, Time(0), 1ms);
+  for (AimedFault& fault : faults_)
+    if (fault.kind.name == "pause" && !fault.heal)
+      begin_after(fault, origin, Time(0), draw_duration(fault));
+}
+
+void TargetedNemesis::wait(AimedFault& fault) {
+  Time gap = log_uniform(interval_ / 8, 2 * interval_, fault.random);
+  if (fault.kind.has(FaultKind::kills)) gap /= 2;  // kills are short, so inject more of them
+  fault.timer = loop_.after(gap, [this, &fault] {
+    fault.awaits_news = true;
+    fault.timer =
+        loop_.after(fault.random.between(Time(0), fault.max_wait_for_news), [this, &fault] {
+          fault.countdown = 1 + fault.random.below(3 * target_.cluster.ids().size());
+        });
+  });
+}
+
+void TargetedNemesis::aim(AimedFault& fault, const std::string& sender) {
+  const auto busiest = std::ranges::max_element(
+      activity_, [](const auto& a, const auto& b) { return a.second < b.second; });
+  const auto choice = fault.random.below(5);
+  std::string victim = sender;
+  if (choice < 2 && busiest != activity_.end()) victim = busiest->first;
+  if (choice == 4) victim.clear();  // the fault draws its nodes, and may take several
+  const Time delay = fault.random.chance(0.5) ? Time(0) : log_uniform(1ms, 64ms, fault.random);
+  begin_after(fault, victim, delay, draw_duration(fault));
+}
+
+void TargetedNemesis::begin_after(AimedFault& fault, const std::string& victim, Time delay,
+                                  Time duration) {
+  reset(fault);
+  fault.timer = loop_.after(delay, [=, this, &fault] { begin(fault, victim, duration); });
+}
+
+void TargetedNemesis::begin(AimedFault& fault, const std::string& victim, Time duration) {
+  // A node needs time to start, and only the fault that killed it may restart it.
+  if (fault.kind.has(FaultKind::kills) && !target_.cluster.all_are_up()) return wait(fault);
+  target_.victim = contains(target_.cluster.survivors(), victim) ? victim : "";
+  const Fault injected = inject(fault.kind, target_, fault.random);
+  fault.heal = injected.heal;
+  record_(fault.kind.begin_f, injected.value);
+  fault.timer = loop_.after(duration, [this, &fault] {
+    reset(fault);
+    wait(fault);
+  });
+  if (fault.kind.name == "pause" && !victim.empty() && fault.random.chance(0.8))
+    cut_off(victim, duration);
+}
+
+/// Aims the link faults at a paused node, from shortly after the pause begins until after it ends.
+/// The node then wakes up to old replies, and cannot learn what has happened since.
+void TargetedNemesis::cut_off(const std::string& paused, Time pause) {
+  for (AimedFault& fault : faults_) {
+    if (!fault.kind.has(FaultKind::between_nodes)) continue;
+    const Time delay = log_uniform(16ms, 256ms, fault.random);
+    begin_after(fault, paused, delay, pause + log_uniform(interval_ / 4, interval_, fault.random));
+  }
+}
+
+/// Heals the fault if it is active, and cancels it if it is pending.
+void TargetedNemesis::reset(AimedFault& fault) {
+  loop_.cancel(fault.timer);
+  fault.countdown = 0;
+  fault.awaits_news = false;
+  if (!fault.heal) return;
+  fault.heal();  // a resumed node sends at once, which must not trigger this fault again
+  fault.heal = nullptr;
+  record_(fault.kind.end_f, nullptr);
+}
+
+/// Kills are short: a node that restarts within milliseconds rejoins a round that is still in
+/// progress.
+Time TargetedNemesis::draw_duration(AimedFault& fault) const {
+  if (fault.kind.has(FaultKind::kills))
+    return log_uniform(1ms, std::clamp<Time>(interval_, 2ms, max_targeted_downtime), fault.random);
+  const Time duration = log_uniform(interval_ / 4, 4 * interval_, fault.random);
+  return fault.kind.has(FaultKind::stops) ? std::min(duration, max_targeted_pause) : duration;
 }
 
 }  // namespace eddy

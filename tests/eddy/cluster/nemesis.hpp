@@ -1,14 +1,15 @@
 #pragma once
 
-#include <cstdint>
+// Faults, and the two schedulers that decide when to inject them.
+
+#include <deque>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/cluster.hpp"
-#include "tests/eddy/cluster/event_loop.hpp"
-#include "tests/eddy/cluster/network.hpp"
 
 namespace eddy {
 
@@ -21,13 +22,13 @@ struct FaultTarget {
   std::string victim = {};  ///< the node to aim at; if empty, the fault draws its nodes
 };
 
-/// A fault that has begun.
+/// An active fault.
 struct Fault {
   Json value;  ///< what it does, for the history
   std::function<void()> heal;
 };
 
-/// Begins a fault of this kind.
+/// Injects a fault of this kind.
 Fault inject(const FaultKind& kind, const FaultTarget& target, Random& random);
 
 using Nodes = std::vector<std::string>;
@@ -37,9 +38,9 @@ struct Partition {
   Cut cut;
 };
 
-/// Draws one of Maelstrom's partitions (jepsen.nemesis.combined): "one" random node and the rest;
-/// two halves, "majority"; "minority-third", less than a third and the rest, which needs four
-/// nodes; or "majorities-ring", in which each node receives messages from a different majority.
+/// Draws one of Maelstrom's partitions (jepsen.nemesis.combined). "one" isolates a node, "majority"
+/// splits the cluster in half, "minority-third" isolates less than a third (nobody below four
+/// nodes), and "majorities-ring" lets each node receive from a different majority.
 Partition draw_partition(const Nodes& nodes, Random& random);
 
 /// Cuts links in one direction only: those from a random node, those to it, or a single one.
@@ -48,17 +49,17 @@ Partition draw_one_way(const Nodes& nodes, Random& random);
 /// Draws the nodes to kill or pause: as in Maelstrom one, a minority, a majority, or all.
 Nodes draw_targets(Nodes nodes, Random& random);
 
-/// How many nodes crash-stop takes at most: a minority, or one of two.
+/// Returns the most nodes that crash-stop may kill: a minority, or one of two.
 std::size_t max_crashes(std::size_t node_count);
 
-/// Begins and ends each fault in turn, at random intervals and independently of the others. A
-/// permanent fault strikes up to max_crashes() times: at random times, or when the load ends.
+/// Injects and heals each fault at random intervals, independently of the others. A permanent fault
+/// is injected up to max_crashes() times, at random times or when the load ends.
 class Nemesis {
  public:
-  /// Called for each beginning and end.
+  /// Called whenever a fault is injected or healed.
   using Record = std::function<void(const std::string& f, const Json& value)>;
 
-  /// The pauses are random, between 0 and twice the interval.
+  /// The time between two changes of a fault is uniform between 0 and twice the interval.
   Nemesis(EventLoop& loop, Random random, Time interval, const FaultTarget& target, Record record)
       : loop_(loop),
         random_(random),
@@ -67,9 +68,9 @@ class Nemesis {
         record_(std::move(record)) {}
 
   void start(const std::vector<std::string>& faults);
-  /// Injects the permanent faults that are left, and then begins and ends no more until stop().
+  /// Injects the remaining permanent faults, and leaves the others as they are until stop().
   void suspend();
-  /// Ends all faults that are not permanent.
+  /// Heals all faults that are not permanent.
   void stop();
 
  private:
@@ -77,11 +78,11 @@ class Nemesis {
     const FaultKind& kind;
     std::function<void()> heal = nullptr;  ///< null while the fault is off
     TimerId timer = {};
-    bool has_struck = false;  ///< only for a permanent fault
+    bool was_injected = false;  ///< only for a permanent fault
   };
 
   void schedule(ScheduledFault& scheduled, Time delay);
-  void strike(ScheduledFault& scheduled);
+  void inject_permanent(ScheduledFault& scheduled);
   void toggle(ScheduledFault& scheduled);
 
   EventLoop& loop_;
@@ -90,6 +91,67 @@ class Nemesis {
   FaultTarget target_;
   std::vector<ScheduledFault> faults_;
   Record record_;
+};
+
+/// Injects short faults at the moments, and into the nodes, that are likely to matter. It knows
+/// nothing about the protocol and only watches who sends messages.
+///
+/// After a random gap, a fault waits for a few more messages and begins right after the last one.
+/// The first messages after a silence, such as those of an election, are therefore hit most often.
+/// The victim is the sender of that message or the node that has sent the most messages recently,
+/// which is usually the leader.
+///
+/// A message is *news* if its sender has sent none of that type for a while, as when a node changes
+/// its role or makes a promise. A fault may wait for news and hit its sender at once.
+class TargetedNemesis {
+ public:
+  /// Gaps and durations range from a fraction of `interval` to a few times that.
+  TargetedNemesis(EventLoop& loop, Random random, Time interval, const FaultTarget& target,
+                  Nemesis::Record record)
+      : loop_(loop),
+        seed_(random.next()),
+        interval_(interval),
+        target_(target),
+        record_(std::move(record)) {}
+
+  /// Ignores permanent faults, which Nemesis injects.
+  void start(const std::vector<std::string>& faults);
+  void observe(const NetworkEvent& event);
+  /// Heals all faults.
+  void stop();
+
+ private:
+  struct AimedFault {
+    const FaultKind& kind;
+    Random random;                ///< per fault, so that removing one does not change the others
+    std::uint64_t countdown = 0;  ///< messages until it begins; 0 unless it is waiting for them
+    Time max_wait_for_news{0};
+    bool awaits_news = false;
+    std::function<void()> heal = nullptr;
+    TimerId timer = {};
+  };
+
+  void wait(AimedFault& fault);
+  void on_news(const std::string& sender);
+  void restart_witness(const std::string& witness, const std::string& origin);
+  void aim(AimedFault& fault, const std::string& sender);
+  void begin_after(AimedFault& fault, const std::string& victim, Time delay, Time duration);
+  void begin(AimedFault& fault, const std::string& victim, Time duration);
+  void cut_off(const std::string& paused, Time pause);
+  void reset(AimedFault& fault);
+  Time draw_duration(AimedFault& fault) const;
+
+  EventLoop& loop_;
+  std::uint64_t seed_;
+  Time interval_;
+  FaultTarget target_;
+  Nemesis::Record record_;
+  std::deque<AimedFault> faults_;
+  std::map<std::string, double> activity_;  ///< messages sent to peers; older ones count less
+  std::map<std::pair<std::string, std::string>, Time> last_sent_;  ///< by sender and type
+  std::string disrupted_sender_;  ///< sent the last news, if a fault hit its links
+  Time last_peer_message_ = Time::min();
+  bool is_stopped_ = false;
 };
 
 }  // namespace eddy

@@ -1,7 +1,5 @@
 #include "tests/eddy/cluster/network.hpp"
 
-#include <algorithm>
-
 namespace eddy {
 
 Time Latency::draw(Random& random) const {
@@ -18,7 +16,7 @@ Time log_uniform(Time low, Time high, Random& random) {
   return random.between(from, std::min(2 * from, high));
 }
 
-Hold RandomChoices::hold(const LinkFaults& faults) {
+Holdback RandomChoices::holdback(const LinkFaults& faults) {
   if (faults.hold == 0 || !random_.chance(faults.hold)) return {};
   return {log_uniform(32ms, 4s, random_), random_.chance(0.5)};
 }
@@ -85,7 +83,7 @@ void Network::set_status(const std::string& id, Status status) {
 
 void Network::deliver_backlog(const std::string& id) {
   Receiver& receiver = receivers_.at(id);
-  // The wait is not latency: it does not excuse a reply to a client that has left.
+  // Time in the backlog is not latency, so it does not excuse a late reply.
   for (Envelope& envelope : receiver.backlog) envelope.sent_at = loop_.now();
   requeue(receiver, std::exchange(receiver.backlog, {}));
 }
@@ -116,7 +114,7 @@ void Network::send(Message sent) {
   transmit(envelope);
   if (!envelope.between_nodes) return;
   if (choices_->is_duplicated(faults_)) transmit(envelope);
-  if (!late_.empty()) release_late({message.dest, message.src});
+  if (!awaiting_request_.empty()) release_awaiting({message.dest, message.src});
 }
 
 void Network::transmit(const Envelope& envelope) {
@@ -125,19 +123,19 @@ void Network::transmit(const Envelope& envelope) {
   if (envelope.kind == Traffic::Kind::client) return enqueue(envelope, Time(0));
   if (!stalled_links_.empty() && stalled_links_.contains({message.src, message.dest}))
     return stalled_.push_back(envelope);
-  const Hold hold = envelope.between_nodes ? choices_->hold(faults_) : Hold();
-  if (hold.duration == Time(0))
+  const Holdback holdback = envelope.between_nodes ? choices_->holdback(faults_) : Holdback();
+  if (holdback.duration == Time(0))
     return enqueue(envelope, choices_->latency(faults_, message, envelope.between_nodes));
-  loop_.after(hold.duration, [=, this] {
-    if (!hold.awaits_request) return enqueue(envelope, Time(0));
+  loop_.after(holdback.duration, [=, this] {
+    if (!holdback.awaits_request) return enqueue(envelope, Time(0));
     const LinkFaults::Link link = {envelope.message->src, envelope.message->dest};
-    late_[link].push_back(envelope);
-    loop_.after(max_wait_for_request, [this, link] { release_late(link); });
+    awaiting_request_[link].push_back(envelope);
+    loop_.after(max_wait_for_request, [this, link] { release_awaiting(link); });
   });
 }
 
-void Network::release_late(const LinkFaults::Link& link) {
-  if (const auto late = late_.extract(link))
+void Network::release_awaiting(const LinkFaults::Link& link) {
+  if (const auto late = awaiting_request_.extract(link))
     for (const Envelope& envelope : late.mapped()) enqueue(envelope, Time(0));
 }
 
@@ -152,8 +150,8 @@ void Network::enqueue(const Envelope& envelope, Time latency) {
   take_next(receiver, false);
 }
 
-/// Lets the receiver take its next message, unless it is busy. `is_awake` if it has just handled
-/// another one: then it is not late for a message that is due already.
+/// Starts the delivery of the next message, unless the receiver is busy. `is_awake` is true if it
+/// has just handled a message, and so needs no wake-up for one that is already due.
 void Network::take_next(Receiver& receiver, bool is_awake) {
   while (!receiver.busy && !receiver.queue.empty()) {
     const Time now = loop_.now();

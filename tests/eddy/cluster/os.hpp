@@ -1,6 +1,6 @@
 #pragma once
 
-// Helpers for processes and pipes, and what Linux and macOS do differently.
+// Child processes, pipes and temporary directories, and the differences between Linux and macOS.
 
 #include <fcntl.h>
 #include <signal.h>
@@ -12,6 +12,8 @@
 #include <cerrno>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -22,11 +24,11 @@
 #include <sys/event.h>
 #include <sys/syslimits.h>
 #else
-#include <sys/prctl.h>
 #include <sys/syscall.h>
 #endif
 
 #include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
 
 namespace eddy {
 
@@ -35,7 +37,7 @@ namespace eddy {
   throw std::system_error(errno, std::generic_category(), what);
 }
 
-/// Returns the child's status, as waitpid() does. Signals do not end the wait.
+/// Like waitpid(), but retries after signals and returns the status.
 inline int wait_for(pid_t pid, int options = 0) {
   int status = 0;
   while (waitpid(pid, &status, options) < 0 && errno == EINTR) continue;
@@ -47,7 +49,7 @@ struct Pipe {
   int write_end;
 };
 
-/// A pipe that started programs inherit only through dup2().
+/// Creates a pipe whose ends are closed on exec.
 inline Pipe make_pipe() {
   int ends[2];
   if (pipe(ends) != 0) throw_errno("pipe");
@@ -55,13 +57,20 @@ inline Pipe make_pipe() {
   return {ends[0], ends[1]};
 }
 
-/// Appends what can be read from the pipe. Returns false at its end.
+/// Reads from the pipe once and appends to `text`. Returns false at end of file.
 inline bool read_available(int fd, std::string& text) {
   char buffer[1 << 16];
   const ssize_t count = read(fd, buffer, sizeof buffer);
   if (count > 0) text.append(buffer, static_cast<std::size_t>(count));
   return count > 0 || (count < 0 && (errno == EINTR || errno == EAGAIN));
 }
+
+/// Returns the number of unread bytes in a pipe, or 0 if `fd` is negative.
+int bytes_in(int fd);
+
+/// Appends the bytes that are in the pipe now. Returns even if another process keeps the pipe open
+/// or keeps writing to it.
+void read_pending(int fd, std::string& text);
 
 /// Removes the complete lines from the text, and returns them.
 inline std::vector<std::string> take_lines(std::string& text) {
@@ -71,7 +80,65 @@ inline std::vector<std::string> take_lines(std::string& text) {
   return lines;
 }
 
-/// The name by which this program was called.
+/// The descriptors that become a program's standard input, output and error.
+struct Streams {
+  int input;
+  int output;
+  int errors;
+};
+
+/// Replaces a newly forked process with a program, which leads its own process group. The first
+/// word of `command` is the program's path. If it cannot run, writes the reason to `streams.errors`
+/// and exits with status 127.
+[[noreturn]] void execute(std::vector<std::string> command, Streams streams);
+
+/// A child process. It outlives neither this object nor eddy.
+class ChildProcess {
+ public:
+  /// Calls `main` in a copy of this process, which exits with the result and runs no destructors.
+  /// The copy stays in eddy's process group, so Ctrl-C and Ctrl-Z reach it.
+  explicit ChildProcess(const std::function<int()>& main);
+  /// Runs a program in `directory`; see execute().
+  ChildProcess(const std::vector<std::string>& command, Streams streams,
+               const std::filesystem::path& directory = ".");
+  ~ChildProcess() { end(); }
+  ChildProcess(const ChildProcess&) = delete;
+  ChildProcess& operator=(const ChildProcess&) = delete;
+
+  pid_t pid() const { return pid_; }
+  bool has_exited() const;
+  /// Sends a signal to the process and to the group that it started, even if it has left the group.
+  void send_signal(int signal_number) const;
+
+  /// Gives the process up to `grace_period` to exit, then kills it and its group. Returns its
+  /// status, as waitpid() does. Later calls return the same.
+  int end(Time grace_period = Time(0));
+
+ private:
+  pid_t pid_;
+  std::optional<int> status_;
+};
+
+/// How long a forked eddy may take to clean up after SIGTERM.
+constexpr Time cleanup_period = 10s;
+
+/// A new, empty directory under $TMPDIR. The destructor removes it, whatever the permissions of its
+/// subdirectories are.
+class TemporaryDirectory {
+ public:
+  TemporaryDirectory();
+  ~TemporaryDirectory();
+  TemporaryDirectory(const TemporaryDirectory&) = delete;
+  TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
+
+  /// Absolute, and without symbolic links.
+  const std::filesystem::path& path() const { return path_; }
+
+ private:
+  std::filesystem::path path_;
+};
+
+/// Returns argv[0].
 inline const char* invocation_name() {
 #ifdef __APPLE__
   return (*_NSGetArgv())[0];
@@ -80,7 +147,7 @@ inline const char* invocation_name() {
 #endif
 }
 
-/// The path of this program's file.
+/// Returns the path of the running executable.
 inline std::filesystem::path executable_path() {
 #ifdef __APPLE__
   std::uint32_t size = 0;
@@ -95,16 +162,7 @@ inline std::filesystem::path executable_path() {
 #endif
 }
 
-/// From now on this process is killed when its parent ends. macOS has no such feature; there, a
-/// process ends when its pipes close.
-inline void end_with_parent() {
-#ifndef __APPLE__
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-#endif
-}
-
-/// A descriptor for which poll() reports POLLIN once this child has exited. -1 if the system has
-/// none: Linux before 5.3.
+/// Returns a descriptor that becomes readable when the child exits, or -1 on Linux before 5.3.
 inline int open_process(pid_t pid) {
 #ifdef __APPLE__
   const int events = kqueue();
@@ -117,8 +175,8 @@ inline int open_process(pid_t pid) {
 #endif
 }
 
-/// How many files a process may open if it raises its limit. macOS reports an infinite number, but
-/// refuses more than OPEN_MAX.
+/// Returns the highest limit on open files that setrlimit() accepts. macOS reports infinity, but
+/// rejects more than OPEN_MAX.
 inline rlim_t max_open_files(const rlimit& bounds) {
 #ifdef __APPLE__
   return std::min<rlim_t>(bounds.rlim_max, OPEN_MAX);

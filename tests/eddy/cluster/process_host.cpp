@@ -1,33 +1,23 @@
 #include "tests/eddy/cluster/process_host.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <sstream>
-#include <system_error>
 
 #include "tests/eddy/check/json.hpp"
-#include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
 namespace {
 
-// Limits for nodes that would otherwise use up the memory.
-constexpr std::size_t max_line_bytes = 1 << 25;
+// These limits keep a broken node from exhausting eddy's memory.
+constexpr std::size_t max_output_line_bytes = 1 << 25;
 constexpr std::size_t max_unread_input_bytes = 1 << 28;
 
-constexpr std::size_t max_archived_bytes = 1 << 24;
-
-/// As under Maelstrom, the shell runs scripts that have no first line "#!...".
+/// As in Maelstrom, a script without a "#!" line is run by the shell.
 std::vector<std::string> with_shell_if_needed(std::vector<std::string> command) {
   std::string line;
   std::ifstream file(command[0]);
@@ -35,20 +25,6 @@ std::vector<std::string> with_shell_if_needed(std::vector<std::string> command) 
   if (is_text && !line.starts_with("#!") && access(command[0].c_str(), X_OK) == 0)
     command.insert(command.begin(), "/bin/sh");
   return command;
-}
-
-/// Copies all files but the largest.
-void copy_files(const std::filesystem::path& from, const std::filesystem::path& to) {
-  namespace fs = std::filesystem;
-  std::error_code ignored;  // files may change meanwhile, or belong to someone else
-  const auto options = fs::directory_options::skip_permission_denied;
-  for (auto it = fs::recursive_directory_iterator(from, options, ignored);
-       it != fs::recursive_directory_iterator(); it.increment(ignored)) {
-    if (!it->is_regular_file(ignored) || it->file_size(ignored) > max_archived_bytes) continue;
-    const fs::path copy = to / it->path().lexically_relative(from);
-    fs::create_directories(copy.parent_path(), ignored);
-    fs::copy_file(*it, copy, ignored);
-  }
 }
 
 }  // namespace
@@ -59,14 +35,8 @@ ProcessHost::ProcessHost(PollLoop& loop, std::vector<std::string> command, const
       command_(with_shell_if_needed(std::move(command))),
       id_(id),
       log_(id, log),
-      archive_directory_(log.directory.empty() ? "" : log.directory + '/' + id),
       on_message_(std::move(on_message)) {
   signal(SIGPIPE, SIG_IGN);  // write() reports EPIPE instead
-}
-
-ProcessHost::~ProcessHost() {
-  kill();
-  if (!archive_directory_.empty()) copy_files(directory(), archive_directory_);
 }
 
 void ProcessHost::start() {
@@ -83,8 +53,8 @@ void ProcessHost::start() {
   loop_.watch(output_fd_, POLLIN, [this] { read_output(); });
   loop_.watch(log_fd_, POLLIN, [this] { read_log(); });
   exit_fd_ = open_process(pid);
-  // What it had started may keep its standard output open.
-  if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { read_rest(); });
+  // End of file is not enough to detect an exit: a child may keep the standard output open.
+  if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { drain_and_fail(); });
 }
 
 pid_t ProcessHost::start_process(const std::vector<std::string>& command, Streams streams) {
@@ -111,10 +81,6 @@ void ProcessHost::resume() {
   if (process_) process_->send_signal(SIGCONT);
 }
 
-void ProcessHost::set_clock_rate(double) {
-  throw std::logic_error("a process's clock cannot be set: use --simulate");
-}
-
 void ProcessHost::deliver(const Message& message) {
   if (input_fd_ < 0) return;
   log_.on_message();
@@ -127,7 +93,7 @@ void ProcessHost::deliver(const Message& message) {
   ++unwritten_lines_;
   const std::size_t waiting = to_write_.size() - written_;
   if (waiting > max_unread_input_bytes)
-    fail("input-unread", fmt::format("does not read its input: {} bytes wait", waiting), "");
+    fail("input-unread", fmt::format("does not read its input: {} bytes are queued", waiting), "");
   loop_.watch(input_fd_, POLLOUT, [this] { write_input(); });
 }
 
@@ -151,17 +117,15 @@ bool ProcessHost::has_read_all() const {
 }
 
 void ProcessHost::read_output() {
-  const std::size_t searched = unread_.size();
-  const bool has_ended = !read_available(output_fd_, unread_);
-  if (unread_.find('\n', searched) != std::string::npos) handle_lines();
-  if (unread_.size() > max_line_bytes)
-    fail("no-newline", fmt::format("printed more than {} bytes without a newline", max_line_bytes),
-         unread_);
+  const std::size_t searched = partial_line_.size();
+  const bool has_ended = !read_available(output_fd_, partial_line_);
+  if (partial_line_.find('\n', searched) != std::string::npos)
+    for (const std::string& line : take_lines(partial_line_)) handle_line(line);
+  if (partial_line_.size() > max_output_line_bytes)
+    fail("no-newline",
+         fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
+         partial_line_);
   if (has_ended && is_running_) handle_exit();
-}
-
-void ProcessHost::handle_lines() {
-  for (const std::string& line : take_lines(unread_)) handle_line(line);
 }
 
 void ProcessHost::handle_line(const std::string& line) {
@@ -170,18 +134,15 @@ void ProcessHost::handle_line(const std::string& line) {
   try {
     message = parse_output_line(line, has_more);
   } catch (const std::invalid_argument& error) {
-    const char* const hint = line.starts_with('{') ? ""
-                                                   : "\n  standard output is for messages only: "
-                                                     "print other text to standard error";
-    fail("no-message",
-         fmt::format("printed a line that is not a message: {}{}{}", error.what(), hint,
-                     maelstrom_goes_on),
-         line);
+    std::string cause = fmt::format("printed a line that is not a message: {}", error.what());
+    if (!line.starts_with('{'))
+      cause += "\n  standard output is for messages only: print other text to standard error";
+    fail("no-message", cause + maelstrom_continues, line);
   }
   if (has_more && note_.empty())
     note_ =
-        "printed more than a message on one line (are two threads printing at once?); as in "
-        "Maelstrom, only the first value counts: " +
+        "printed more than one value on a line (are two threads printing at once?); as in "
+        "Maelstrom, only the first counts: " +
         abbreviate(line);
   on_message_(std::move(message));
 }
@@ -192,24 +153,24 @@ void ProcessHost::read_log() {
   log_.write(text);
 }
 
-/// Reads what the process printed before it exited, and then handles that.
-void ProcessHost::read_rest() {
-  read_pending(output_fd_, unread_);
-  handle_lines();
+/// Handles the remaining output of a process that has exited, and then reports the exit.
+void ProcessHost::drain_and_fail() {
+  read_pending(output_fd_, partial_line_);
+  for (const std::string& line : take_lines(partial_line_)) handle_line(line);
   if (is_running_) handle_exit();
 }
 
 void ProcessHost::handle_exit() {
-  const int status = end_process(true);  // its output is closed a little earlier
+  const int status = end_process(true);  // the output closes just before the exit
   is_running_ = false;
-  const std::string line = unread_;
+  const std::string line = partial_line_;
   if (WIFEXITED(status))
     fail("exited", fmt::format("exited with status {}", WEXITSTATUS(status)), line);
   const int signal_number = WTERMSIG(status);
   if (signal_number == SIGKILL)  // by end_process(), or by the kernel
     fail("closed-output", "closed its standard output, or was killed (out of memory?)", line);
   fail("killed",
-       fmt::format("was ended by signal {} ({})", signal_number, strsignal(signal_number)), line);
+       fmt::format("was killed by signal {} ({})", signal_number, strsignal(signal_number)), line);
 }
 
 void ProcessHost::fail(const char* kind, const std::string& cause, const std::string& line) {
@@ -229,7 +190,7 @@ void ProcessHost::close_files() {
   for (int* const fd : {&input_fd_, &output_fd_, &log_fd_, &exit_fd_}) close_file(*fd);
   to_write_.clear();
   written_ = unwritten_lines_ = 0;
-  unread_.clear();
+  partial_line_.clear();
 }
 
 Message parse_output_line(std::string_view line, bool& has_more) {
@@ -253,7 +214,7 @@ Message parse_output_line(std::string_view line, bool& has_more) {
     if (name == "id" && !is_integer(value))
       reject("field 'id' must be an integer, got " + quote(value));
     if (name != "src" && name != "dest" && name != "body" && name != "id")
-      reject(fmt::format("a message has no field '{}' besides src, dest, body and id", name));
+      reject(fmt::format("unknown field '{}' (expected src, dest, body or id)", name));
   }
   return {json["src"], json["dest"],
           json.contains("body") ? std::move(json["body"]) : Json::object()};
@@ -267,21 +228,9 @@ std::string shebang_error(const std::string& bin) {
   if (line.ends_with('\r') && line.find(" -S") == std::string::npos)
     return "its first line ends with the CR of a Windows line end: sed -i 's/\\r$//' " + bin;
   std::string interpreter;
-  std::string program;  // that env(1) looks for
-  std::istringstream(line.substr(2)) >> interpreter >> program;
-  const auto missing = [](const std::string& name, const std::string& problem) {
-    return fmt::format(
-        "its first line names the interpreter {}, which {}: install it, or correct the line", name,
-        problem);
-  };
-  if (interpreter.empty()) return "";
-  if (access(interpreter.c_str(), X_OK) != 0) return missing(interpreter, "does not exist");
-  if (!interpreter.ends_with("/env") || program.find_first_of("-=/") != std::string::npos)
-    return "";
-  const char* const path = std::getenv("PATH");
-  for (const std::string& directory : split(path ? path : "/bin:/usr/bin", ':'))
-    if (access((directory + '/' + program).c_str(), X_OK) == 0) return "";
-  return missing(program, "is in no directory of PATH");
+  std::istringstream(line.substr(2)) >> interpreter;
+  if (interpreter.empty() || access(interpreter.c_str(), X_OK) == 0) return "";
+  return fmt::format("its first line names the interpreter {}, which does not exist", interpreter);
 }
 
 }  // namespace eddy

@@ -216,7 +216,7 @@ bool nodes_share_nothing(const Trial& trial) {
   const bool needs_no_sharing = options.workload == "echo" || options.workload == "unique-ids";
   if (needs_no_sharing || options.node_count == 1 || results.explanations.empty()) return false;
   const Explanation& first = results.explanations.front();
-  return trial.traffic.servers.sent == 0 && first.part == "workload" &&
+  return trial.traffic.servers.sent == 0 && first.source == "workload" &&
          first.kind != mismatched_reply;
 }
 
@@ -264,7 +264,7 @@ void add_timeouts(const MessageLog& log, Trial& trial) {
   std::vector<Explanation>& explanations = trial.results.explanations;
   const bool are_frequent = 10 * timeouts.size() >= totals[first.f];
   explanations.insert(are_frequent ? explanations.begin() : explanations.end(),
-                      {{"unanswered", text + '.', {first.index}, {first.node}}, cause_part});
+                      {{"unanswered", text + '.', {first.index}, {first.node}}, possible_cause});
 }
 
 }  // namespace
@@ -275,7 +275,7 @@ void add_causes(const MessageLog& log, Trial& trial) {
   if (nodes_share_nothing(trial)) {
     const char* const text =
         "nodes sent nothing to each other or to services, so each has only its own data.";
-    explanations.insert(explanations.begin(), {{"alone", text, {}, all_nodes}, cause_part});
+    explanations.insert(explanations.begin(), {{"alone", text, {}, all_nodes}, possible_cause});
   }
   add_timeouts(log, trial);
 
@@ -315,6 +315,7 @@ void add_last_message(const MessageLog& log, Results& results) {
   results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                                abbreviate(last->body));
   failure.text = results.error;
+  failure.message = static_cast<std::size_t>(last - log.messages().data());
 }
 
 }  // namespace eddy

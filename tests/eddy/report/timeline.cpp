@@ -85,8 +85,10 @@ std::map<std::size_t, std::size_t> count_repeats(const Trial& trial, const Messa
 }
 
 /// Selects the lines that explanations name, then the faults and operations of a small test, then
-/// the lines that follow any of these most closely.
-Words select_excerpt(const Words& lines, const std::vector<TimelineEvent::Kind>& kinds) {
+/// the lines that follow any of these most closely. If an error ended the test, selects the last
+/// lines instead.
+Words select_excerpt(const Words& lines, const std::vector<TimelineEvent::Kind>& kinds,
+                     bool has_error) {
   constexpr std::size_t max_lines = 40;
   if (lines.size() <= max_lines) return lines;
   const bool prefers_operations =
@@ -98,7 +100,8 @@ Words select_excerpt(const Words& lines, const std::vector<TimelineEvent::Kind>&
     const bool is_named = kinds[i] == TimelineEvent::named;
     const bool is_key = is_named || (kinds[i] == TimelineEvent::operation && prefers_operations);
     rank = is_key ? 1 : rank + 1;
-    ranking.emplace(is_named ? 0 : rank, i);
+    const std::size_t distance_to_end = kinds.size() - i;
+    ranking.emplace(has_error ? distance_to_end : is_named ? 0 : rank, i);
   }
 
   std::set<std::size_t> selected;
@@ -148,8 +151,8 @@ Timeline timeline(const Trial& trial, const MessageLog& log) {
   std::ranges::stable_sort(events, {}, &TimelineEvent::time);
 
   // The event that killed a node may have come after the last operation.
-  const bool shows_all = trial.history.empty() || !trial.results.error.empty();
-  const Time end(shows_all ? INT64_MAX : trial.history.back().time_ns);
+  const bool has_error = !trial.results.error.empty();
+  const Time end(has_error || trial.history.empty() ? INT64_MAX : trial.history.back().time_ns);
   Words lines;
   std::vector<TimelineEvent::Kind> kinds;  // one per line
   for (std::size_t i = 0; i < events.size() && events[i].time <= end; ++i) {
@@ -164,7 +167,7 @@ Timeline timeline(const Trial& trial, const MessageLog& log) {
   }
   if (log.left_out() > 0)
     lines.push_back(fmt::format("({} later messages were not recorded)", log.left_out()));
-  return {lines, select_excerpt(lines, kinds)};
+  return {lines, select_excerpt(lines, kinds, has_error)};
 }
 
 }  // namespace eddy

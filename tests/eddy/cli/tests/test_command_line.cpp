@@ -44,7 +44,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
   CommandLine eddy;
   const std::pair<std::string, const char*> cases[] = {
       {"", "a command is missing"},
-      {"tets -w echo", "did you mean test?"},
+      {"tets -w echo", "there is no command 'tets'"},
       {"test", "lin-kv needs two clients"},
       {"test -w ecko --simulate", "ecko"},
       {"test -w ./bank.py --simulate", "no workload './bank.py' and no such file"},
@@ -52,7 +52,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w echo --simulate --rate fast", "fast"},
       {"test -w echo --simulate --seed 18446744073709551616", "--seed"},
       {"test -w echo --seeds 5 --bin " EDDY_BROKEN_NODE, "--simulate"},
-      {simulated + "-w echo --time-limt 5", "did you mean --time-limit?"},
+      {simulated + "-w echo --time-limt 5", "there is no option --time-limt"},
       {"test -w echo --bin 'python3 x.py'", "one file, and the program's arguments follow --"},
       {simulated + "-w echo --rate inf", "--rate"},
       {simulated + "-w echo --test-count 0", "must be from 1 to"},
@@ -146,6 +146,28 @@ TEST_CASE("options of Maelstrom that have no effect get a note, and leave the ve
   CHECK(contains(eddy.output(), "--nemesis partition did nothing"));
   CHECK(eddy.run(simulated + "-w echo --node-count 2 --nemesis services,loss") == 0);
   CHECK(contains(eddy.output(), "--nemesis services, loss did nothing"));
+  CHECK(eddy.run(simulated + "-w echo --node-count 2 --nemesis skew,loss --seeds 2") == 0);
+  CHECK(contains(eddy.output(), "--nemesis loss did nothing in any seed"));
+}
+
+TEST_CASE("a checker's mistake is never inconclusive, whatever it is called") {
+  CommandLine eddy;
+  eddy.write("workload", R"(#!/bin/sh
+    [ $1 = check ] && echo 'stats: they are wrong' || yes '{"type": "echo", "echo": 1}')");
+  CHECK(eddy.run(simulated + "-w ./workload --nemesis skew --seeds 2 --no-shrink") == 1);
+  CHECK(contains(eddy.output(), "failed      seed 1: stats: they are wrong"));
+}
+
+TEST_CASE("explore and suite pass on the notes about nodes") {
+  if (!why_not_traced("/bin/sh").empty()) return;
+  CommandLine eddy;
+  eddy.write("node",
+             "#!/bin/sh\nhead -c 1 /proc/sys/kernel/random/uuid >&2\nexec " EDDY_BROKEN_NODE);
+  CHECK(eddy.run("explore -w echo --bin ./node --script 'n0 echo 1' --deviations 0") == 0);
+  CHECK(contains(eddy.output(), "n0 reads /proc/sys/kernel/random/uuid"));
+  eddy.write("table", "a | -w echo --node-count 1 --time-limit 1 --bin ./node");
+  CHECK(eddy.run("suite table --simulate") == 0);
+  CHECK(contains(eddy.output(), "n0 reads /proc/sys/kernel/random/uuid"));
 }
 
 TEST_CASE("the command of a smallest test has no options of the faults that it has left out") {
@@ -232,7 +254,7 @@ TEST_CASE("many seeds can be run, even if each of them ends the process") {
   CHECK(contains(eddy.output(), "10 seeds passed, 0 failed"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 6 --keep-going -- --bug exit") == 1);
   CHECK(contains(eddy.output(), "0 seeds passed, 6 failed"));
-  CHECK(contains(eddy.output(), "seed 1 and 5 more: the node's program ended the process"));
+  CHECK(contains(eddy.output(), "seed 6: the node's program ended the process"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --no-shrink -- --bug wrong-echo") == 1);
   CHECK_FALSE(contains(eddy.output(), "smallest"));
 }

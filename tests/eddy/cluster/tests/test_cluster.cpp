@@ -18,20 +18,17 @@ class FakeHost : public NodeHost {
   void kill() override { log_.push_back(id_ + " kill"); }
   void pause() override {}
   void resume() override {}
-  void set_clock_rate(double) override {}
   void deliver(const Message& message) override {
     log_.push_back(id_ + " gets " + message.type());
     if (message.type() == "init" && replies_) on_message_({id_, message.src, init_ok});
   }
   std::deque<std::string> last_log_lines() const override { return {"its last words"}; }
   bool has_read_all() const override { return has_read; }
-  std::string unfinished_line() const override { return unfinished; }
 
   /// Sends the message as the node.
   void send(const Message& message) { on_message_(message); }
 
   bool has_read = true;
-  std::string unfinished;
 
  private:
   std::string id_;
@@ -96,15 +93,12 @@ TEST_CASE("a node that does not reply to init within ten seconds fails, with the
   CHECK(silent.loop.now() == 10s);
   CHECK(contains(failure, "node n1 did not reply to init within 10 s"));
   CHECK(contains(failure, "does it flush"));
+  CHECK(contains(failure, "with a newline"));
   CHECK(contains(failure, "its last words"));
 
   TwoNodes slow(false);
   slow.n1->has_read = false;
-  CHECK(contains(slow.failure(), "it has not even read it from its standard input"));
-
-  TwoNodes unfinished(false);
-  unfinished.n1->unfinished = R"({"src":"n1"})";
-  CHECK(contains(unfinished.failure(), "without a newline"));
+  CHECK(contains(slow.failure(), "it has not read its standard input"));
 
   TwoNodes wrong(false);
   wrong.run_for(1s);
@@ -201,8 +195,9 @@ TEST_CASE("a node that floods the network is a failure, before the memory is ful
     for (int i = 0; i < 1'000'000; ++i)
       test.n1->send({"n1", "n0", {{"type", "retry"}, {"value", i}}});
   };
-  CHECK_THROWS_WITH(flood(), ContainsSubstring("250001 wait for n0\n  the line: {") &&
-                                 ContainsSubstring("retry"));
+  CHECK_THROWS_WITH(flood(),
+                    ContainsSubstring("250001 messages are queued for n0\n  the line: {") &&
+                        ContainsSubstring("retry"));
 }
 
 TEST_CASE("a flood of one message is found much sooner") {

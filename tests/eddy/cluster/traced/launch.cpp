@@ -1,31 +1,27 @@
-// How a node's process starts, and what is changed in a program so that it sees virtual time and
-// the same memory in each run.
+// Starts a node's process, and patches its program so that it sees virtual time and the same memory
+// in each run.
 
-#include <elf.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <limits.h>
+#include <linux/filter.h>
 #include <linux/sched.h>
-#include <signal.h>
+#include <linux/seccomp.h>
 #include <sys/auxv.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/personality.h>
-#include <sys/ptrace.h>
+#include <sys/prctl.h>
 #include <sys/shm.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <sstream>
-#include <string_view>
 #include <thread>
 
-#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/traced/tracer.hpp"
 
 // The code of the clock (read_clock), from the linker.
@@ -38,12 +34,11 @@ namespace {
 constexpr std::size_t code_offset = 64;
 static_assert(sizeof(ClockPage) <= code_offset);
 
-/// A real process needs some time to start. Until then its input waits.
+/// A real process takes some time to start. Its input is buffered until then.
 constexpr Time max_start = 50ms;
 
-/// clock_gettime() for the page at which nodes find their clock. After many clock reads it calls
-/// the tracer, so that other threads can run. Only this function is copied to the page, so it must
-/// not need anything else.
+/// The clock_gettime() of nodes. After many reads it calls the tracer, so that other threads can
+/// run. Its code is copied to the clock page, so it must not refer to any other code or data.
 __attribute__((section("eddy_clock"), used, no_sanitize("address", "undefined")))  // NOLINT
 int read_clock(clockid_t clock, timespec* time) {
   auto& page = *reinterpret_cast<ClockPage*>(page_address);
@@ -60,7 +55,7 @@ std::string memory_path(pid_t tid) {
   return fmt::format("/proc/{}/mem", tid);
 }
 
-/// Also changes memory that the program itself cannot write to.
+/// Writes to the thread's memory, even if it is read-only.
 void patch(pid_t tid, std::uint64_t address, std::string_view code) {
   const int memory = open(memory_path(tid).c_str(), O_RDWR | O_CLOEXEC);
   const ssize_t written = pwrite(memory, code.data(), code.size(), static_cast<off_t>(address));
@@ -68,8 +63,8 @@ void patch(pid_t tid, std::uint64_t address, std::string_view code) {
   if (written != static_cast<ssize_t>(code.size())) throw_errno("patching a program");
 }
 
-/// Where the vDSO has this function, from its beginning; 0 if it has none. The kernel maps the same
-/// vDSO into each process.
+/// Returns the offset of a function in the vDSO, or 0 if it is missing. The kernel maps the same
+/// vDSO into every process.
 std::uint64_t offset_in_vdso(std::string_view name) {
   const char* const image = reinterpret_cast<const char*>(getauxval(AT_SYSINFO_EHDR));
   const auto* const header = reinterpret_cast<const Elf64_Ehdr*>(image);
@@ -91,8 +86,8 @@ std::uint64_t offset_in_vdso(std::string_view name) {
   return 0;
 }
 
-/// Makes one system call in a thread that is stopped at the end of another one. `instruction` is
-/// the address of one that makes system calls.
+/// Runs a system call in a thread that is stopped at the end of another one. `instruction` is the
+/// address of a syscall instruction.
 std::int64_t inject_syscall(pid_t tid, std::uint64_t instruction, std::uint64_t number,
                             std::uint64_t a, std::uint64_t b, std::uint64_t c) {
   const Registers before = get_registers(tid);
@@ -102,7 +97,7 @@ std::int64_t inject_syscall(pid_t tid, std::uint64_t instruction, std::uint64_t 
   r[1] = b;
   r[2] = c;
   set_registers(tid, r);
-  for (int stop = 0; stop < 2; ++stop) {  // when it begins, and when it ends
+  for (int stop = 0; stop < 2; ++stop) {  // on entry and on exit
     ptrace(PTRACE_SYSCALL, tid, 0, 0);
     wait_for(tid, __WALL);
   }
@@ -162,8 +157,8 @@ void stop_cycle_counter(pid_t tid) {
   }
 }
 
-/// Like fork(), but the child has namespaces of its own for process ids, so that it has the same id
-/// in each run, and for mounts.
+/// Like fork(), but the child gets its own mount and PID namespaces, so its id is the same in each
+/// run.
 pid_t fork_into_namespaces() {
   const std::string user = fmt::format("{0} {0} 1", geteuid());
   const std::string group = fmt::format("{0} {0} 1", getegid());
@@ -182,8 +177,8 @@ pid_t fork_into_namespaces() {
   return pid;
 }
 
-/// Mounts the files that differ from run to run, /proc and random numbers, for this process and its
-/// children. Returns whether the system permits that.
+/// Gives this process and its children private versions of the files that differ from run to run:
+/// /proc and the random devices. Returns false if the system does not permit that.
 bool mount_private_files(const RandomPipe& random) {
   if (mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) return false;
   // Without this file, Abseil (in V8) times the real cycle counter, for a varying duration.
@@ -194,9 +189,9 @@ bool mount_private_files(const RandomPipe& random) {
          mount(random.path.c_str(), "/dev/urandom", nullptr, MS_BIND, nullptr) == 0;
 }
 
-/// Leaves only the variables that programs need to start, so that the same seed gives the same run
-/// in another shell. Go programs get an environment of fixed size: even the length of $PATH affects
-/// the timing of their garbage collection.
+/// Keeps only the variables that programs need to start, so that a seed gives the same run in any
+/// shell. Go programs get an environment of fixed size: even the length of $PATH affects the timing
+/// of their garbage collection.
 void clean_environment(const std::string& program, const std::string& directory) {
   // The JVM and .NET would create files in /tmp that are named after the process id, which nodes in
   // parallel tests share.
@@ -221,7 +216,8 @@ void clean_environment(const std::string& program, const std::string& directory)
   for (std::string& variable : kept) putenv(strdup(variable.c_str()));
 }
 
-/// Like fork(). Nodes get different ids, as some programs name files after theirs.
+/// Like fork(), but the child gets this id. Nodes need distinct ids, because some programs name
+/// files after theirs.
 pid_t fork_with_id(pid_t id) {
   clone_args arguments = {};
   arguments.exit_signal = SIGCHLD;
@@ -231,12 +227,92 @@ pid_t fork_with_id(pid_t id) {
   return pid < 0 ? fork() : pid;
 }
 
+// These calls always stop the thread on entry.
+const Syscalls stopping_calls = {
+    // clocks, random numbers, and the number of processors
+    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
+    SYS_sched_getaffinity,
+    // waits
+    SYS_nanosleep, SYS_clock_nanosleep, SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6,
+    SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2, SYS_futex, SYS_rt_sigtimedwait,
+    SYS_sched_yield, SYS_getpid, clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer,
+    SYS_alarm, SYS_timer_settime,
+    // may block, or wake another thread
+    SYS_read, SYS_write, SYS_readv, SYS_writev, SYS_recvfrom, SYS_recvmsg, SYS_sendto, SYS_sendmsg,
+    SYS_accept, SYS_accept4, SYS_connect, SYS_wait4, SYS_waitid, SYS_flock, SYS_pause,
+    SYS_rt_sigsuspend, SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo,
+    SYS_pidfd_send_signal, SYS_exit_group};
+
+/// Installs a seccomp filter that stops the calling thread at the system calls that the tracer
+/// handles. The thread must already be traced. Some calls stop it only if `has_disk`.
+void install_syscall_filter(bool has_disk) {
+  std::vector<sock_filter> filter;
+  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
+    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
+                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
+  };
+  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
+  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
+  const auto end_if_call = [&](std::uint64_t number, std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
+    end(action);
+  };
+  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
+                                   std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
+    load(offsetof(seccomp_data, args) + 8 * index);
+    add(BPF_JMP | test | BPF_K, value, 0, 1);
+    end(action);
+    load(offsetof(seccomp_data, nr));
+  };
+  load(offsetof(seccomp_data, nr));
+  // A poll for events that does not wait needs no stop.
+  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
+    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
+  for (const auto call : stopping_calls) end_if_call(call, SECCOMP_RET_TRACE);
+  const struct {
+    long call;
+    std::size_t index, value;
+  } calls_with_argument[] = {
+      // may make standard input another file, or change whether reading it waits
+      {SYS_close, 0, STDIN_FILENO},
+      {SYS_dup2, 1, STDIN_FILENO},
+      {SYS_dup3, 1, STDIN_FILENO},
+      {SYS_fcntl, 1, F_SETFL},
+      {SYS_ioctl, 1, FIONBIO},
+      // wait for a lock
+      {SYS_fcntl, 1, F_SETLKW},
+      {SYS_fcntl, 1, F_OFD_SETLKW},
+      // limit later waits
+      {SYS_setsockopt, 2, SO_RCVTIMEO},
+      {SYS_setsockopt, 2, SO_SNDTIMEO}};
+  for (const auto& [call, index, value] : calls_with_argument)
+    end_if_argument(call, index, BPF_JEQ, value, SECCOMP_RET_TRACE);
+  for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
+    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
+  for (const auto call : file_changing_calls) end_if_call(call, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
+  if (has_disk) {
+    for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
+  }
+  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
+  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
+  end(SECCOMP_RET_ALLOW);
+  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
+      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
+    throw_errno("seccomp");
+}
+
 }  // namespace
 
 std::string why_not_traced(const std::string& bin) {
   struct stat file = {};
   if (stat(bin.c_str(), &file) == 0 && (file.st_mode & (S_ISUID | S_ISGID)) != 0)
-    return "it is setuid or setgid, and would run without these rights; leave out --simulate";
+    return "it is setuid or setgid, and would lose its privileges; leave out --simulate";
   if (access(memory_path(getpid()).c_str(), R_OK) != 0)
     return "there is no /proc here: mount it (mount -t proc proc /proc), or leave out --simulate";
   static const bool is_permitted = [] {
@@ -246,7 +322,7 @@ std::string why_not_traced(const std::string& bin) {
            read_memory(child.pid(), reinterpret_cast<std::uint64_t>(&byte), &byte, sizeof byte);
   }();
   if (is_permitted) return "";
-  return "this system does not permit ptrace(2): permit it (in Docker: --cap-add=SYS_PTRACE; "
+  return "this system does not permit ptrace(2): enable it (in Docker: --cap-add=SYS_PTRACE; "
          "elsewhere: sysctl kernel.yama.ptrace_scope=1), or leave out --simulate";
 }
 
@@ -259,7 +335,7 @@ std::string why_not_repeatable() {
   }();
   if (is_repeatable) return "";
   return "a seed may not repeat this run: nodes see the system's process ids, addresses and random "
-         "numbers, as it refuses namespaces, mounts or personality(2)";
+         "numbers, because it refuses namespaces, mounts or personality(2)";
 }
 
 RandomPipe::RandomPipe() {
@@ -288,8 +364,7 @@ pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
   node.time_slice = 1s;
   if (has_in_first_bytes(program, 1 << 20, "_ZNSt13random_device"))  // among its imported symbols
     node.nondeterminism =
-        "uses std::random_device, which asks the processor unless it is given "
-        "\"/dev/urandom\"";
+        "uses std::random_device, which reads the hardware generator unless given \"/dev/urandom\"";
 
   const Pipe attached = make_pipe();
   const auto number = std::find(nodes_.begin(), nodes_.end(), &node) - nodes_.begin();
@@ -323,12 +398,12 @@ pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
   add_thread(node, node.pid, node.pid);
   node.threads.back()->has_started = true;
   if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
-  settle();  // or nodes that start together would race
+  settle();  // otherwise nodes that start together would race
   close(attached.write_end);
   return node.pid;
 }
 
-/// Called when the thread has become another program, which has not run yet.
+/// Called after execve(), before the new program runs.
 void Tracer::prepare_program(TracedThread& thread) {
   const pid_t tid = thread.tid;
   thread.node.has_program = true;

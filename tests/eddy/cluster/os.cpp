@@ -1,24 +1,27 @@
-#include "tests/eddy/cluster/child_process.hpp"
+#include "tests/eddy/cluster/os.hpp"
 
-#include <signal.h>
 #include <sys/ioctl.h>
-#include <sys/wait.h>
+#ifndef __APPLE__
+#include <sys/prctl.h>
+#endif
 
-#include <algorithm>
-#include <cerrno>
-#include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
 #include <thread>
 
-#include "tests/eddy/cluster/os.hpp"
-
 namespace eddy {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// Kills this process when its parent exits. On macOS a process exits when its pipes close instead.
+void end_with_parent() {
+#ifndef __APPLE__
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+#endif
+}
 
 /// An exception must not unwind the stack that the child has copied from its parent.
 [[noreturn]] void run_as_child(const std::function<int()>& main) noexcept {
@@ -26,7 +29,7 @@ namespace fs = std::filesystem;
   _exit(main());
 }
 
-/// Lets the owner list and change a directory and those below it. Follows no symbolic links.
+/// Recursively gives the owner full access to directories. Does not follow symbolic links.
 void unlock_directories(const fs::path& path) {
   std::error_code ignored;
   if (!fs::is_directory(fs::symlink_status(path, ignored))) return;
@@ -48,16 +51,13 @@ void execute(std::vector<std::string> command, Streams streams) {
   for (std::string& word : command) words.push_back(word.data());
   words.push_back(nullptr);
   execv(words[0], words.data());
-  const char* const hint = errno == ENOEXEC ? " (it was built for another machine, or is a script "
-                                              "without a first line such as #!/usr/bin/env python3)"
-                                            : "";
-  dprintf(STDERR_FILENO, "cannot run %s: %s%s\n", words[0], std::strerror(errno), hint);
+  dprintf(STDERR_FILENO, "cannot run %s: %s\n", words[0], std::strerror(errno));
   _exit(127);
 }
 
 ChildProcess::ChildProcess(const std::function<int()>& main) {
   signal(SIGCHLD, SIG_DFL);  // if eddy's parent ignores it, the system discards exit statuses
-  std::cout.flush();         // or both processes would print what is buffered
+  std::cout.flush();         // otherwise both processes print the buffer
   pid_ = fork();
   if (pid_ < 0) throw_errno("fork");
   if (pid_ == 0) run_as_child(main);
@@ -70,7 +70,7 @@ ChildProcess::ChildProcess(const std::vector<std::string>& command, Streams stre
         dprintf(streams.errors, "cannot enter %s: %s\n", directory.c_str(), std::strerror(errno));
         return 127;
       }) {
-  setpgid(pid_, pid_);  // here, too, as the child may not have run yet
+  setpgid(pid_, pid_);  // also in the parent, since the child may not have run yet
 }
 
 bool ChildProcess::has_exited() const {
