@@ -58,7 +58,6 @@ void NodeLog::write(std::string_view text) {
     const std::string line = std::exchange(unfinished_, {});
     if (options_.show) std::cerr << fmt::format("{}: {}\n", node_, line);
     if (logs_message(line)) continue;
-    if (options_.on_line) options_.on_line(node_, line);
     last_lines_.push_back(line);
     if (++lines_since_message_ > max_lines)
       *last_lines_.erase(last_lines_.begin() + first_lines_kept) = "...";

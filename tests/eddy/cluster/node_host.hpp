@@ -36,8 +36,6 @@ class NodeLog {
   struct Options {
     std::string directory;  ///< where <node>.log is written; empty for no file
     bool show = false;      ///< also print it on eddy's own standard error
-    /// Called for each line that last_lines() does not omit; may be null.
-    std::function<void(const std::string& node, const std::string& line)> on_line = nullptr;
   };
 
   NodeLog(const std::string& node, const Options& options);
