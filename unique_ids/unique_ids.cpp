@@ -53,7 +53,7 @@ void install(Node& node, const Json&) {
 
 Program glomers::node_program() {
   return {.name = "unique_ids",
-          .description = "Generates unique ids.",
+          .description = "Generates unique ids (version 7 UUIDs).",
           .install = install,
           .guarantees = [](const Json&) { return Guarantees{CrashTolerance::durable}; }};
 }

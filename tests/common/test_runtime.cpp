@@ -150,9 +150,11 @@ TEST_CASE("options reach the node") {
 
 TEST_CASE("--help prints the options and ends with status 0") {
   RuntimeNode p({"--help"});
-  CHECK(p.read_line() == "runtime_node: A node for the tests of the runtime.");
-  CHECK(p.read_line() == "options:");
-  CHECK(p.read_line() == "  --reply (default: \"echo_ok\")");
+  for (const std::string line :
+       {"Usage: runtime_node [options]", "", "A node for the tests of the runtime.",
+        "Exchanges Maelstrom messages on stdin and stdout.", "",
+        "Options:", "  --reply VALUE (default: \"echo_ok\")"})
+    CHECK(p.read_line() == line);
   CHECK(p.wait() == 0);
 }
 
@@ -169,7 +171,7 @@ TEST_CASE("invalid arguments are explained, and end the node with status 254") {
     CHECK(p.read_line().empty());
     const std::string errors = p.read_errors();
     CHECK(contains(errors, error));
-    CHECK(contains(errors, "options:"));
+    CHECK(contains(errors, "Options:"));
   }
 }
 
