@@ -28,7 +28,8 @@ def blocks_of(document):
         elif kind == "text":
             blocks[-1][2] += text
         else:
-            commands = [line for line in text.splitlines() if not LEFT_OUT.match(line)]
+            lines = text.replace("\\\n", "").splitlines()  # joins continuation lines
+            commands = [line for line in lines if not LEFT_OUT.match(line)]
             blocks.append(["\n".join(commands), status, ""])
             status = 0
     return [block for block in blocks if block[0]]
