@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# build.sh TARGET...: installs what is missing, and builds these targets in build/ on all cores.
-# PRESET selects another configuration from CMakePresets.json, and its directory.
+# build.sh TARGET...: installs missing dependencies and builds the targets in build/.
+# Set PRESET to use another configuration from CMakePresets.json; it builds in build-PRESET/.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 (($# > 0)) && [[ $1 != -* ]] || { sed -n '2,3s/^# //p' "$0" >&2 && exit 254; }

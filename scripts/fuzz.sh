@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# fuzz.sh [MINUTES]: feeds random input to the nodes and to the readers of histories, for one minute by default.
-# Stops at the first input that breaks something, and keeps it as build-fuzz/found-*. Moved to tests/fuzz/inputs
-# it becomes a test. Needs Clang, and installs it if it is missing.
+# fuzz.sh [MINUTES]: fuzzes the nodes and eddy's history parsers with libFuzzer (default: 1 minute).
+# Stops at the first failing input and saves it as build-fuzz/found-*. To turn that input into a
+# regression test, move it to tests/fuzz/inputs. Installs Clang if it is missing.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# package.sh [PROCESSOR]: builds eddy as one program for other machines with the same system, and packs it as
-# build-PROCESSOR/eddy-linux-PROCESSOR.tar.gz or, for all Macs, build-PROCESSOR/eddy-macos.tar.gz. PROCESSOR is
-# x86_64 or aarch64, by default this machine's. For Debian, Ubuntu and macOS. To build for ARM on an x86-64 machine, Debian needs
-#   dpkg --add-architecture arm64 && apt-get update && apt-get install g++-aarch64-linux-gnu {libfmt,zlib1g}-dev:arm64
+# package.sh [PROCESSOR]: builds eddy as a self-contained executable and packs it into an archive:
+#   Debian, Ubuntu  build-PROCESSOR/eddy-linux-PROCESSOR.tar.gz
+#   macOS           build-PROCESSOR/eddy-macos.tar.gz, for both Intel and Apple silicon
+# PROCESSOR is x86_64 or aarch64 (default: this machine's). To cross-compile for ARM, first run:
+#   dpkg --add-architecture arm64 && apt-get update
+#   apt-get install g++-aarch64-linux-gnu {libfmt,zlib1g}-dev:arm64
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

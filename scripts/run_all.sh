@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs what is missing, builds, and runs all parts of the challenges. Takes the options of `eddy suite`.
+# run_all.sh [OPTION...]: installs missing dependencies, builds the nodes and runs every challenge.
+# Accepts the options of `eddy suite`.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the picture in README.md: the report of a test that fails, reduced to its smallest form. Needs Chromium.
+# screenshot.sh: regenerates the README's screenshot of a report. Requires Chromium.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

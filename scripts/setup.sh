@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
-# setup.sh [PACKAGE...]: installs what the build needs and this machine lacks, and these packages, by their
-# names in Debian. For Debian, Ubuntu, and macOS with Homebrew. Prints nothing if there is nothing to do.
-# With GLOMERS_INSTALL=no it installs nothing.
+# setup.sh [PACKAGE...]: installs missing build dependencies, plus any PACKAGEs (by Debian name).
+# Supports Debian, Ubuntu, and macOS with Homebrew. Set GLOMERS_INSTALL=no to install nothing.
 set -euo pipefail
 [[ ${GLOMERS_INSTALL:-} != no ]] || exit 0
 
 packages=("$@")
-need() { # package, program or header that it brings
+need() { # package, a program or header that it provides
   local directory
   ! command -v "$2" >/dev/null || return 0
   for directory in /usr /usr/local /opt/homebrew; do [[ ! -e $directory/include/$2 ]] || return 0; done
@@ -19,7 +18,7 @@ need nlohmann-json3-dev nlohmann/json.hpp
 need libfmt-dev fmt/format.h
 need catch2 catch2
 if [[ $(uname) == Darwin ]]; then
-  xcode-select -p >/dev/null || { echo "setup: there is no compiler: xcode-select --install" >&2 && exit 1; }
+  xcode-select -p >/dev/null || { echo "setup: no compiler found. Run: xcode-select --install" >&2 && exit 1; }
 else
   need g++ c++
   need make make
@@ -30,8 +29,9 @@ fi
 echo "setup: installing ${packages[*]}" >&2
 if [[ $(uname) != Darwin ]] && ((EUID != 0)); then
   cat >&2 <<END
-setup: this runs 'sudo apt-get install'. To do without, press Ctrl-C and run the command again with GLOMERS_INSTALL=no.
-       You then need a C++20 compiler, CMake, make and Python; CMake downloads the libraries that it does not find.
+setup: this runs 'sudo apt-get install'. To skip it, press Ctrl-C and run the command again with
+       GLOMERS_INSTALL=no. You then need a C++20 compiler, CMake, make and Python; CMake downloads
+       any library that it cannot find.
 END
 fi
 if [[ $(uname) == Darwin ]]; then
@@ -55,4 +55,4 @@ apt_get() {
 # The package lists are fetched only if those on this machine are missing or too old.
 install=(install --no-install-recommends "${packages[@]}")
 apt_get "${install[@]}" || { apt_get update && apt_get "${install[@]}"; } ||
-  { echo "setup: that failed. As root, run: apt-get install ${packages[*]}" >&2 && exit 1; }
+  { echo "setup: installation failed. As root, run: apt-get install ${packages[*]}" >&2 && exit 1; }

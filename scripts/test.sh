@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# test.sh [PRESET]: installs what is missing, builds everything, and runs all tests but the slow ones. PRESET is one of
-# CMakePresets.json: release, or check for sanitizers and warnings as errors.
+# test.sh [PRESET]: installs missing dependencies, builds, and runs all but the slow tests.
+# PRESET is release (the default) or check (sanitizers, and warnings as errors).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

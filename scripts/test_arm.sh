@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Tests virtual time on 64-bit ARM: starts an emulated machine, and tests a node in Go and one in Python there, ten times
-# each with the same seed. The histories must be equal. Takes a few minutes, the first time ten. For Debian and Ubuntu on
-# x86-64.
+# test_arm.sh: tests virtual time on an emulated 64-bit ARM machine. Runs a Go node and a Python
+# node ten times each with the same seed, and checks that the histories are identical.
+# Takes a few minutes (ten on the first run). Requires Debian or Ubuntu on x86-64.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# test_newest.sh [clang|gcc]...: checks that all sources compile without warnings with new compilers and libraries: Clang
-# with libc++, and GCC. Checks only the syntax. Needs micromamba, which installs everything in ~/.cache/glomers.
+# test_newest.sh [clang|gcc]...: checks that all sources compile without warnings with recent
+# compilers (Clang with libc++, and GCC) and libraries. Checks syntax only.
+# Requires micromamba, which installs the toolchain in ~/.cache/glomers.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 (($# > 0)) || set -- clang gcc
-[[ $* =~ ^((clang|gcc) ?)+$ ]] || { sed -n '2,3s/^# //p' "$0" >&2 && exit 254; }
+[[ $* =~ ^((clang|gcc) ?)+$ ]] || { sed -n '2,4s/^# //p' "$0" >&2 && exit 254; }
 
 # The versions are pinned, so that this test cannot begin to fail without a commit.
 packages=(clangxx=23.1.3 libcxx-devel=22.1.2 gxx=14.4.0 cmake=4.4.4 nlohmann_json=3.12.0 fmt=12.2.0 catch2=3.16.0 zlib=1.3.2)
