@@ -9,11 +9,11 @@ balances = [10] * 5
 
 @node.on("transfer")
 def transfer(request):
-    giver, taker, amount = (request["body"][name] for name in ("from", "to", "amount"))
-    balances[giver] -= amount
-    balances[taker] += amount
+    source, target, amount = (request["body"][name] for name in ("from", "to", "amount"))
+    balances[source] -= amount
+    balances[target] += amount
     for peer in node.peers:
-        node.send(peer, type="changed", accounts=[[giver, balances[giver]], [taker, balances[taker]]])
+        node.send(peer, type="changed", accounts=[[source, balances[source]], [target, balances[target]]])
     node.reply(request, type="transfer_ok")
 
 
