@@ -29,7 +29,7 @@ CheckResult check_kafka(const History& history, const CheckOptions&);
 CheckResult check_lin_kv(const History& history, const CheckOptions&);
 
 /// Elle's rw-register and list-append: transactions must satisfy the consistency models. See
-/// txn/TXN.md. Both throw std::invalid_argument for an unknown model.
+/// docs/workloads.md. Both throw std::invalid_argument for an unknown model.
 CheckResult check_txn_rw_register(const History& history, const CheckOptions& options);
 CheckResult check_txn_list_append(const History& history, const CheckOptions& options);
 

@@ -34,7 +34,8 @@ class KafkaReader {
       if (op.is_access())
         for (const Json& step : value) read_step(step, op);
     } catch (const std::exception& error) {
-      throw OpError(completion, fmt::format("{} (see HISTORY.md): {}", error.what(), quote(value)));
+      throw OpError(completion,
+                    fmt::format("{} (see history-format.md): {}", error.what(), quote(value)));
     }
     for (const auto& [message, offset] : op.sends) {
       message->sender = &op;

@@ -103,7 +103,7 @@ struct KafkaHistory {
   bool has_clients = false;        ///< true even if no operation completed
 };
 
-/// Throws OpError if a value does not have the form that HISTORY.md describes.
+/// Throws OpError if a value does not have the form that docs/history-format.md describes.
 KafkaHistory read_kafka_history(const History& history);
 
 /// A poll that did not reach a message of the key, although the message was known when it started.

@@ -71,9 +71,9 @@ TEST_CASE("Maelstrom's options work, do nothing and say so, or are refused") {
   }
 }
 
-TEST_CASE("the examples of HISTORY.md are valid histories") {
+TEST_CASE("the examples of history-format.md are valid histories") {
   CommandLine eddy;
-  const std::string text = eddy.text_of(SOURCE "/tests/eddy/HISTORY.md");
+  const std::string text = eddy.text_of(SOURCE "/tests/eddy/docs/history-format.md");
   for (const std::string& workload : workload_names()) {
     const std::size_t heading = text.find("\n## " + workload + "\n");
     REQUIRE(heading != std::string::npos);
@@ -85,10 +85,11 @@ TEST_CASE("the examples of HISTORY.md are valid histories") {
   }
 }
 
-TEST_CASE("the code of WORKLOADS.md is that of the example") {
+TEST_CASE("the code of custom-workloads.md is that of the example") {
   const CommandLine eddy;
   const std::string example = eddy.text_of(SOURCE "/tests/examples/python/bank.py");
-  const auto blocks = code_blocks(eddy.text_of(SOURCE "/tests/eddy/WORKLOADS.md"), "python");
+  const auto blocks =
+      code_blocks(eddy.text_of(SOURCE "/tests/eddy/docs/custom-workloads.md"), "python");
   CHECK(blocks.size() == 1);
   for (const std::string& block : blocks) CHECK(block == example);
 }
