@@ -65,8 +65,9 @@ def main(arguments):
     elif any(argument.startswith("-") for argument in arguments):
         sys.exit(__doc__)
     else:
-        files = arguments or ["tests/eddy/EXPLORE.md", "tests/eddy/WORKLOADS.md"] + [
-            file.relative_to(ROOT) for file in ROOT.glob("**/README.md")
+        files = arguments or [
+            file.relative_to(ROOT)
+            for file in [*ROOT.glob("tests/eddy/docs/*.md"), *ROOT.glob("**/README.md")]
             if not file.relative_to(ROOT).parts[0].startswith(("build", "."))]
         with concurrent.futures.ThreadPoolExecutor(2 * os.cpu_count()) as pool:  # most of them wait
             results = list(pool.map(run_apart, files))
