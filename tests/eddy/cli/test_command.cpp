@@ -100,6 +100,7 @@ int run_sweep(TestOptions test, SeedLimits limits, const RunOptions& options) {
   limits.processes = static_cast<unsigned>(options.jobs);
   ProgressLine progress;
   const SeedResults results = sweep(test, limits, [&](const SeedResults& now) {
+    if (!now.slow_test.empty()) return progress.show(now.slow_test);
     progress.show(fmt::format("{}: {}/{} seeds, {} failed", workload_name(test), now.done(),
                               limits.seeds, now.failed.size()));
   });
@@ -172,6 +173,7 @@ int run_fuzz(const FuzzOptions& tests, SeedLimits limits, const RunOptions& opti
   limits.processes = static_cast<unsigned>(options.jobs);
   ProgressLine progress;
   const SeedResults results = fuzz(tests, limits, [&](const SeedResults& now) {
+    if (!now.slow_test.empty()) return progress.show(now.slow_test);
     progress.show(fmt::format("{}: {} tests passed, {} operations", workload_name(base), now.passed,
                               now.coverage.operations));
   });

@@ -28,9 +28,18 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedRun, outcome, cause, notes, strict_only, 
 
 namespace {
 
-SeedRun run_seed(const TestOptions& test) {
+SeedRun run_seed(const TestOptions& test, const OnSeedProgress& on_progress) {
   using enum SeedRun::Outcome;
-  const Trial trial = run_trial(test);
+  const auto slow_after = std::chrono::steady_clock::now() + 2s;
+  Hooks hooks;
+  if (is_traced(test))  // in modules, measuring progress would slow down the search
+    hooks.on_progress = [&](const std::string& line) {
+      if (std::chrono::steady_clock::now() < slow_after) return;
+      SeedResults progress;
+      progress.slow_test = fmt::format("seed {}: {}", test.seed, line);
+      on_progress(progress);
+    };
+  const Trial trial = run_trial(test, hooks);
   const Results& results = trial.results;
   if (!results.passed()) return {results.is_inconclusive() ? inconclusive : failed, why(results)};
 
@@ -63,7 +72,9 @@ SeedResults search_seeds(std::uint64_t first_seed,
                          const SeedLimits& limits, const OnSeedProgress& on_progress) {
   const auto started = std::chrono::steady_clock::now();
   SeedResults results;
-  const auto job = [&](std::uint64_t i) { return Json(run_seed(make_test(first_seed + i))); };
+  const auto job = [&](std::uint64_t i) {
+    return Json(run_seed(make_test(first_seed + i), on_progress));
+  };
   const auto on_result = [&](std::uint64_t i, const JobResult& result) {
     const std::uint64_t seed = first_seed + i;
     const SeedRun run =

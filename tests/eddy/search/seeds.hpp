@@ -41,10 +41,13 @@ struct SeedResults {
   /// For each kind of anomaly that only --strict reports, a note about one passing seed.
   std::map<std::string, std::string> strict_only;
 
+  std::string slow_test;  ///< see OnSeedProgress
+
   std::uint64_t done() const { return passed + failed.size() + inconclusive.size(); }
 };
 
-/// Called after each seed, and at least once per second.
+/// Called after each seed, and at least once per second. A worker process also calls it, with only
+/// `slow_test` set, to report the progress of a test that has taken more than two seconds.
 using OnSeedProgress = std::function<void(const SeedResults&)>;
 
 /// Runs a simulated test in parallel with consecutive seeds, starting at its own. If no seed fails,
