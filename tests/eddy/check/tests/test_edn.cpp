@@ -46,10 +46,10 @@ TEST_CASE("EDN is read as the JSON that eddy would write") {
 TEST_CASE("text that is not EDN is refused with the place of the error") {
   const auto error = [](const std::string& text) { return history_error([&] { read_edn(text); }); };
   CHECK(error("") == "a value is missing at byte 1");
-  CHECK(error("[1 2") == "a collection lacks its ] at byte 5");
+  CHECK(error("[1 2") == "missing closing ] at byte 5");
   CHECK(error("{:a}") == "unexpected } at byte 4");
   CHECK(error("[a\xa0z]") == "not valid UTF-8 at byte 1");
-  CHECK(error("1 2") == "something follows the value at byte 3");
+  CHECK(error("1 2") == "unexpected text after the value at byte 3");
   CHECK(contains(error(std::string(1'000'000, '[')), "nested too deeply"));
 }
 

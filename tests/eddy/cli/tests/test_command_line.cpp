@@ -283,8 +283,8 @@ TEST_CASE("a schedule is run in a process of its own") {
 TEST_CASE("a program is tested as a workload like any other") {
   CommandLine eddy;
   eddy.write("tiny.sh", R"(#!/bin/sh
-    test $1 = check && sed -n 's/.*"index":\([0-9]*\).*"ok".*"echo":[^7].*/other: #\1 is wrong/p'
-    while test $1 = requests; do echo '{"type": "echo", "echo": 7}'; done)");
+    test $1 = check && sed -n 's/.*"index":\([0-9]*\).*"ok".*"echo":[^n].*/other: #\1 is wrong/p'
+    while test $1 = requests; do echo '{"type": "echo", "echo": null}'; done)");
   const std::string tiny = simulated + "-w ./tiny.sh --rate 50 ";
   CHECK(eddy.run(tiny) == 0);
   CHECK(contains(eddy.output(), "store/tiny/"));

@@ -43,7 +43,9 @@ std::vector<FaultSpan> targeted_faults(const std::vector<std::string>& faults, T
   loop.at(300s, [&] { loop.stop(); });
   loop.run();
   nemesis.stop();
-  return fault_spans(history);
+  const std::vector<FaultSpan> spans = fault_spans(history);
+  CHECK(history.size() == 2 * spans.size());  // each fault ends before it begins again
+  return spans;
 }
 
 }  // namespace
@@ -91,4 +93,10 @@ TEST_CASE("a targeted partition hits a rare message, and a node that replies to 
                 Time(kill.ended_ns - kill.began_ns) == 1ms && kill.value[0] != "n3";
   }
   CHECK(restarts > 3);
+}
+
+TEST_CASE("what a node sends as it resumes does not begin a targeted pause twice") {
+  const std::vector<std::string> faults = {"partition", "one-way", "stall", "duplicate",
+                                           "hold",      "pause",   "kill"};
+  CHECK(!targeted_faults(faults, 250ms, 400ms).empty());
 }
