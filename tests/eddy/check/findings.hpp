@@ -51,6 +51,31 @@ enum class Verdict { valid, unknown, invalid };
 /// Returns true, "unknown" or false, as in Maelstrom's results.
 Json to_json(Verdict verdict);
 
+/// How a node ended a test early. Shrinking preserves the kind.
+enum class FailureKind {
+  // It did not start.
+  broken_start,
+  init_unanswered,
+  no_init_ok,
+  setup_failed,
+  // It died.
+  exited,
+  killed,
+  closed_output,
+  broken_invariant,
+  // It violated the protocol.
+  empty_line,
+  no_newline,
+  not_a_message,
+  unknown_destination,
+  // It exceeded one of eddy's limits.
+  flood,
+  input_unread,
+  unreadable_file,
+  endless_computation,
+  endless_events,
+};
+
 /// An anomaly that a checker found.
 struct Finding {
   std::string kind;                      ///< "lost", "G1a"

@@ -190,7 +190,8 @@ bool Results::fails_like(const Results& other) const {
     });
     return first == results.explanations.end() ? "" : first->kind;
   };
-  return verdict == other.verdict && failure == other.failure &&
+  return verdict == other.verdict && node_failure == other.node_failure &&
+         broken_invariant == other.broken_invariant &&
          first_anomaly(*this) == first_anomaly(other) &&
          std::ranges::includes(other.anomalies(), anomalies());
 }

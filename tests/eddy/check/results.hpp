@@ -62,8 +62,9 @@ struct Results {
   bool passes_maelstrom = true;  ///< true if Maelstrom would call the test valid
   bool faults_explain = false;   ///< true if faults account for operations that never succeeded
 
-  std::string error;    ///< why the test ended early, if it did
-  std::string failure;  ///< the kind of error, if a node caused it
+  std::string error;                        ///< why the test ended early, if it did
+  std::optional<FailureKind> node_failure;  ///< set if a node caused the error
+  std::string broken_invariant;             ///< for FailureKind::broken_invariant
 
   bool passed() const { return verdict == Verdict::valid; }
   /// Returns the kinds of the explanations, except for possible causes: "lost", "G1a".

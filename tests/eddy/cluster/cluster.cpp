@@ -9,8 +9,6 @@ namespace eddy {
 namespace {
 
 /// The client that sends `init`. The workload's clients are c1, c2, ...
-const std::string init_client = "c0";
-
 /// As in Maelstrom, the client that sends `init` stays for a moment after the reply.
 constexpr Time init_client_linger = 20ms;
 
@@ -161,7 +159,7 @@ void Cluster::handle_output(const std::string& id, Message message) {
   }
   for (const std::string& name : {message.src, message.dest})
     if (!network_.has_endpoint(name))
-      fail("unknown-destination", id,
+      fail(FailureKind::unknown_destination, id,
            fmt::format("sent a message {} nobody: there is no '{}' in the network{}",
                        name == message.src ? "in the name of" : "to", name, maelstrom_continues),
            json_text(message));
@@ -180,7 +178,7 @@ void Cluster::check_for_flood(const std::string& id, const Message& message) {
   const std::string& dest = message.dest;
   std::size_t waiting = network_.queued_for(dest);
   if (waiting > max_queued)
-    fail("flood", id,
+    fail(FailureKind::flood, id,
          fmt::format("floods the network: {} messages are queued for {}", waiting, dest),
          json_text(message));
   if (const auto receiver = members_.find(dest); receiver != members_.end())
@@ -189,7 +187,7 @@ void Cluster::check_for_flood(const std::string& id, const Message& message) {
   Json body = message.body;
   if (body.is_object()) body.erase("msg_id");
   if (++flood_sample_[dest + json_text(body)] == max_repeats)
-    fail("flood", id,
+    fail(FailureKind::flood, id,
          fmt::format(
              "floods the network: {} messages are queued for {}, and it has just been sent the "
              "same `{}` {} times\n"
@@ -213,7 +211,7 @@ bool Cluster::should_ignore(const std::string& id, const Message& message) {
   };
   const bool is_empty_line = message.src.empty() && message.dest.empty();
   if (is_empty_line && member.awaits_init_ok())
-    fail("empty-line", id,
+    fail(FailureKind::empty_line, id,
          "printed an empty line before it replied to `init`" + std::string(maelstrom_continues),
          "");
   if (is_empty_line)
@@ -246,7 +244,8 @@ void Cluster::handle_init_reply(const Message& reply) {
   const auto entry = members_.find(reply.src);
   if (entry == members_.end() || entry->second.state != NodeState::replied) return;
   if (type_of(reply.body) != "init_ok")
-    fail("no-init-ok", reply.src, "did not reply to init with init_ok", json_text(reply));
+    fail(FailureKind::no_init_ok, reply.src, "did not reply to init with init_ok",
+         json_text(reply));
   entry->second.state = NodeState::up;
   deliver_waiting(entry->second);
   network_.deliver_backlog(entry->first);
@@ -264,11 +263,11 @@ void Cluster::fail_init(const std::string& id) {
   if (!member.host->has_read_all())
     hint = "it has not read its standard input; the machine may be busy";
   if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1";
-  fail("init-unanswered", id, fmt::format("did not reply to init within 10 s\n  ({})", hint),
-       member.wrong_reply);
+  fail(FailureKind::init_unanswered, id,
+       fmt::format("did not reply to init within 10 s\n  ({})", hint), member.wrong_reply);
 }
 
-void Cluster::fail(const char* kind, const std::string& id, const std::string& cause,
+void Cluster::fail(FailureKind kind, const std::string& id, const std::string& cause,
                    const std::string& line) {
   throw NodeFailure(kind, id, cause, line, host(id).last_log_lines());
 }

@@ -11,6 +11,9 @@
 
 namespace eddy {
 
+/// The client that sends `init`.
+inline const std::string init_client = "c0";
+
 /// A node whose output is ignored, as in Maelstrom. Usually it replied to a client that had left.
 struct Silenced {
   std::string node;
@@ -95,7 +98,7 @@ class Cluster {
   bool should_ignore(const std::string& id, const Message& message);
   void deliver_waiting(Member& member);
   [[noreturn]] void fail_init(const std::string& id);
-  [[noreturn]] void fail(const char* kind, const std::string& id, const std::string& cause,
+  [[noreturn]] void fail(FailureKind kind, const std::string& id, const std::string& cause,
                          const std::string& line);
 
   EventLoop& loop_;

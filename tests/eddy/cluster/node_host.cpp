@@ -28,11 +28,13 @@ std::string failure_text(const std::string& node, const std::string& cause, cons
 
 }  // namespace
 
-NodeFailure::NodeFailure(std::string what_kind, std::string node_id, const std::string& cause,
-                         const std::string& line, const std::deque<std::string>& last_log_lines)
+NodeFailure::NodeFailure(FailureKind what_kind, std::string node_id, const std::string& cause,
+                         const std::string& line, const std::deque<std::string>& last_log_lines,
+                         std::string invariant_name)
     : std::runtime_error(failure_text(node_id, cause, line, last_log_lines)),
-      kind(std::move(what_kind)),
-      node(std::move(node_id)) {}
+      kind(what_kind),
+      node(std::move(node_id)),
+      invariant(std::move(invariant_name)) {}
 
 NodeLog::NodeLog(const std::string& node, const Options& options) : node_(node), options_(options) {
   if (!options.directory.empty()) file_.open(fmt::format("{}/{}.log", options.directory, node));

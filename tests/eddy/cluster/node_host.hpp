@@ -11,6 +11,7 @@
 
 #include "glomers/message.hpp"
 #include "glomers/random.hpp"
+#include "tests/eddy/check/findings.hpp"
 
 namespace eddy {
 
@@ -19,11 +20,13 @@ using glomers::Message;
 /// A node exited, failed to start, or violated the protocol. what() includes the node, the cause,
 /// the offending line, and the end of the node's log.
 struct NodeFailure : std::runtime_error {
-  NodeFailure(std::string what_kind, std::string node_id, const std::string& cause,
-              const std::string& line, const std::deque<std::string>& last_log_lines);
+  NodeFailure(FailureKind what_kind, std::string node_id, const std::string& cause,
+              const std::string& line, const std::deque<std::string>& last_log_lines,
+              std::string invariant_name = "");
 
-  std::string kind;  ///< a short identifier, such as "exited"
+  FailureKind kind;
   std::string node;
+  std::string invariant;  ///< for FailureKind::broken_invariant
 };
 
 /// Appended to the cause of a failure for which Maelstrom does not end the test.

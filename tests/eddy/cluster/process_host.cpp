@@ -93,7 +93,8 @@ void ProcessHost::deliver(const Message& message) {
   ++unwritten_lines_;
   const std::size_t waiting = to_write_.size() - written_;
   if (waiting > max_unread_input_bytes)
-    fail("input-unread", fmt::format("does not read its input: {} bytes are queued", waiting), "");
+    fail(FailureKind::input_unread,
+         fmt::format("does not read its input: {} bytes are queued", waiting), "");
   loop_.watch(input_fd_, POLLOUT, [this] { write_input(); });
 }
 
@@ -122,7 +123,7 @@ void ProcessHost::read_output() {
   if (partial_line_.find('\n', searched) != std::string::npos)
     for (const std::string& line : take_lines(partial_line_)) handle_line(line);
   if (partial_line_.size() > max_output_line_bytes)
-    fail("no-newline",
+    fail(FailureKind::no_newline,
          fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
          partial_line_);
   if (has_ended && is_running_) handle_exit();
@@ -137,7 +138,7 @@ void ProcessHost::handle_line(const std::string& line) {
     std::string cause = fmt::format("printed a line that is not a message: {}", error.what());
     if (!line.starts_with('{'))
       cause += "\n  standard output is for messages only: print other text to standard error";
-    fail("no-message", cause + maelstrom_continues, line);
+    fail(FailureKind::not_a_message, cause + maelstrom_continues, line);
   }
   if (has_more && note_.empty())
     note_ =
@@ -165,15 +166,16 @@ void ProcessHost::handle_exit() {
   is_running_ = false;
   const std::string line = partial_line_;
   if (WIFEXITED(status))
-    fail("exited", fmt::format("exited with status {}", WEXITSTATUS(status)), line);
+    fail(FailureKind::exited, fmt::format("exited with status {}", WEXITSTATUS(status)), line);
   const int signal_number = WTERMSIG(status);
   if (signal_number == SIGKILL)  // by end_process(), or by the kernel
-    fail("closed-output", "closed its standard output, or was killed (out of memory?)", line);
-  fail("killed",
+    fail(FailureKind::closed_output, "closed its standard output, or was killed (out of memory?)",
+         line);
+  fail(FailureKind::killed,
        fmt::format("was killed by signal {} ({})", signal_number, strsignal(signal_number)), line);
 }
 
-void ProcessHost::fail(const char* kind, const std::string& cause, const std::string& line) {
+void ProcessHost::fail(FailureKind kind, const std::string& cause, const std::string& line) {
   read_log();
   if (!is_running_) close_files();
   throw NodeFailure(kind, id_, cause, line, log_.last_lines());

@@ -34,7 +34,7 @@ class ProcessHost : public NodeHost {
   std::string note() const override { return note_; }
 
   /// Throws NodeFailure.
-  [[noreturn]] void fail(const char* kind, const std::string& cause, const std::string& line = "");
+  [[noreturn]] void fail(FailureKind kind, const std::string& cause, const std::string& line = "");
 
  protected:
   const std::filesystem::path& directory() const { return directory_.path(); }

@@ -32,8 +32,8 @@ void SimulatedHost::start() {
   try {
     install_(*node_);
   } catch (const std::exception& error) {
-    throw NodeFailure("broken-start", id_, std::string("did not start: ") + error.what(), "",
-                      log_.last_lines());
+    throw NodeFailure(FailureKind::broken_start, id_, std::string("did not start: ") + error.what(),
+                      "", log_.last_lines());
   }
   last_step_ = clock_.at(loop_.now());
 }
@@ -87,8 +87,8 @@ void SimulatedHost::run_step(const std::function<void()>& step) {
     step();
   } catch (const glomers::InvariantError& error) {
     node_->log(error.what());
-    const std::string cause = "broke: " + error.invariant;
-    throw NodeFailure(cause, id_, cause, "", log_.last_lines());
+    throw NodeFailure(FailureKind::broken_invariant, id_, "broke: " + error.invariant, "",
+                      log_.last_lines(), error.invariant);
   }
   last_step_ = node_->now();
   for (Message& message : node_->take_output()) on_message_(std::move(message));

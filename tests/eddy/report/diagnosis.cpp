@@ -303,15 +303,17 @@ void add_causes(const MessageLog& log, Trial& trial) {
 }
 
 void add_last_message(const MessageLog& log, Results& results) {
-  static const std::set<std::string> deaths = {"exited", "killed", "closed-output", "computes"};
-  if (!deaths.contains(results.failure) && !results.failure.starts_with("broke: ")) return;
+  using enum FailureKind;
+  static const std::vector deaths = {exited, killed, closed_output, broken_invariant,
+                                     endless_computation};
+  if (!results.node_failure || !contains(deaths, *results.node_failure)) return;
   Explanation& failure = results.explanations.front();
   const LoggedMessage* last = nullptr;
   for (const LoggedMessage& message : log.messages())
     if (message.dest == failure.nodes.front() && !message.received.empty() &&
         (!last || message.received.back() >= last->received.back()))
       last = &message;
-  if (!last || last->src == "c0" || log.left_out() > 0) return;  // c0 sends `init`
+  if (!last || last->src == init_client || log.left_out() > 0) return;
   results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                                abbreviate(last->body));
   failure.text = results.error;

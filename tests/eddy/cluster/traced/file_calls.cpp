@@ -126,7 +126,7 @@ void TracedNode::use_disk(const std::function<void(Disk&)>& use) const {
     if (disk) use(*disk);
   } catch (const fs::filesystem_error& error) {
     const std::string name = abbreviate(error.path1().lexically_relative(directory));
-    host.fail("unreadable-file",
+    host.fail(FailureKind::unreadable_file,
               fmt::format("has a file or directory that power-failure cannot copy: {}: {}", name,
                           error.code().message()));
   }

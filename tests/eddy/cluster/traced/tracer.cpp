@@ -289,7 +289,7 @@ void Tracer::handle_interrupt(TracedThread& thread) {
   const bool all_compute =
       std::ranges::all_of(node.threads, [](const auto& each) { return each->cpu_used > Time(0); });
   if (all_compute && thread.cpu_used > max_cpu)
-    node.host.fail("computes",
+    node.host.fail(FailureKind::endless_computation,
                    fmt::format("computes without end: it used {} s of CPU time without a blocking "
                                "system call (if it needs more, leave out --simulate)",
                                max_cpu / 1s));

@@ -210,7 +210,7 @@ TEST_CASE("the failure of a node that died names the last message that it receiv
   log_message(log, {"c2", "n0", {{"type", "poll"}}}, 2s);
   log_message(log, {"n1", "n0", {{"type", "lost"}}}, 3s, false);
   Results results;
-  results.failure = "exited";
+  results.node_failure = FailureKind::exited;
   results.explanations.push_back({{"node failure", "", {}, {"n0"}}, "error"});
   add_last_message(log, results);
   CHECK(contains(results.error, R"(received, from c2: {"type":"poll"})"));

@@ -195,7 +195,7 @@ class ScheduledDirector : public Director {
         fmt::format("{}'s {} to {}", message.src, type_of(message.body), receiver);
     const std::string event = fmt::format("{} #{}", name, ++messages_[name]);
     // c0 is eddy itself, which sends a restarted node its first message.
-    if (!has_choice_points() || message.src == "c0" || stopped_.contains(receiver))
+    if (!has_choice_points() || message.src == init_client || stopped_.contains(receiver))
       return Action::deliver;
 
     std::vector<Deviation> offered;
@@ -255,8 +255,8 @@ class ScheduledDirector : public Director {
   /// Releases the messages that were waiting for this event.
   void after_event(const std::string& member, bool is_timer) {
     if (++trace_.events > max_events)
-      throw NodeFailure("endless", member, "never stops sending messages and setting timers", "",
-                        {});
+      throw NodeFailure(FailureKind::endless_events, member,
+                        "never stops sending messages and setting timers", "", {});
     const std::size_t released = std::erase_if(held_, [&](const Held& each) {
       return each.receiver == member && (is_timer || !each.until_timer);
     });
