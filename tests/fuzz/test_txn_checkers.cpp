@@ -380,7 +380,7 @@ TEST_CASE("the checkers of transactions find what the definitions say") {
     const ConsistencyModel& model = models[random.below(models.size())];
     const CheckResult result = check(checker_of(has_lists ? "txn-list-append" : "txn-rw-register"),
                                      history, {{model.name}});
-    if (result.verdict == Verdict::unknown) continue;
+    if (result.verdict() == Verdict::unknown) continue;
     const std::vector<std::string> anomalies = result.kinds();
     const bool is_broken = std::any_of(anomalies.begin(), anomalies.end(), is_cycle_or_causality);
     const ReferenceChecker reference(history, has_lists);

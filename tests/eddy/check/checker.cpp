@@ -108,7 +108,7 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
   }
   for (const auto& [request, reply] : completed)
     if (const std::string text = mismatch(request, reply); !text.empty())
-      result.add_strict_only(mismatched_reply, client_of(reply) + text);
+      result.add_strict_only(finding_kind::mismatched_reply, client_of(reply) + text);
   return result;
 }
 

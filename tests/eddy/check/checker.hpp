@@ -12,7 +12,7 @@
 //
 //   const History history = read_history(text);
 //   const CheckResult result = check(checker_of("lin-kv"), history);
-//   if (result.verdict != Verdict::valid) std::cout << to_json(result);
+//   if (result.verdict() != Verdict::valid) std::cout << to_json(result);
 //
 // results.hpp adds the checks that apply to every workload, and explains failures.
 

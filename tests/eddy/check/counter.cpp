@@ -157,7 +157,7 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
                              [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
       errors.push_back(to_json(*read));
       const Sentence sentence("{}, but {}", who_read, explain_wrong_sum(sums, value));
-      result.add("final-read", sentence,
+      result.add(finding_kind::final_read, sentence,
                  {{"value", value}, {"least", sums.front().low}, {"greatest", sums.back().high}});
     }
     const Op& first = *final_reads.front();

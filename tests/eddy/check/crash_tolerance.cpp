@@ -50,7 +50,7 @@ void find_overwrite(const Op& read, const Json& key, const Json& value,
     if (!use.last_write || seen == use.last_seen.end()) continue;
     if (seen->second > use.last_write->invocation.index) continue;
     return result.add(
-        "lost",
+        finding_kind::lost,
         Sentence("{} read {} from key {} at the end, although {} had overwritten it with {}.",
                  client_of(read), quote(value), quote(key),
                  mention(use.last_write->completion, node), quote(use.last_written)),
@@ -96,7 +96,7 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
   }
   CheckResult result;
   if (checker.check_final_reads) checker.check_final_reads(reads, result);
-  if (result.verdict != Verdict::valid) return result;
+  if (result.verdict() != Verdict::valid) return result;
   for (const Op* op : reads.failed) {
     if (!op->has_error("key-does-not-exist") && !reads.by_node.contains(op->node))
       result.add(
@@ -132,7 +132,7 @@ void check_final_elements(const FinalReads& reads, CheckResult& result) {
         const Json& element = collection.elements.value(i);
         const Op& proof = *collection.proofs[i];
         result.add(
-            "lost",
+            finding_kind::lost,
             Sentence("{} did not read value {}{} at the end, although {}.", client_of(*ops.back()),
                      quote(element), key.is_null() ? "" : " of key " + key_name(key),
                      proof_of(proof, proof.f == "read" || proof.f == "poll")),
@@ -161,9 +161,10 @@ void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
       highest = &completion;
   for (const auto& [node, ops] : reads.by_node)
     if (const Op& read = *ops.back(); highest && read.value < highest->value)
-      result.add("lost", Sentence("{} read {} at the end, although {} had read {} at {}.",
-                                  client_of(read), quote(read.value), client_of(*highest),
-                                  quote(highest->value), in_seconds(highest->time_ns)));
+      result.add(finding_kind::lost,
+                 Sentence("{} read {} at the end, although {} had read {} at {}.", client_of(read),
+                          quote(read.value), client_of(*highest), quote(highest->value),
+                          in_seconds(highest->time_ns)));
 }
 
 /// lin-kv: a key that was written must exist. The linearizability check covers its value.
@@ -174,7 +175,7 @@ void check_final_keys(const FinalReads& reads, CheckResult& result) {
   for (const Op* read : reads.failed) {
     const auto write = writes.find(read->value[0]);
     if (read->has_error("key-does-not-exist") && write != writes.end())
-      result.add("lost",
+      result.add(finding_kind::lost,
                  Sentence("{} did not find key {} at the end, although {}.", client_of(*read),
                           quote(write->first), proof_of(*write->second, false)),
                  {{"key", write->first}});
@@ -208,7 +209,7 @@ void check_final_registers(const FinalReads& reads, CheckResult& result) {
       const Json& key = step[1];
       const Json& value = step[2];
       if (value.is_null() && proofs.contains(key))
-        result.add("lost",
+        result.add(finding_kind::lost,
                    Sentence("{} read null from key {} at the end, although {}.", client_of(read),
                             quote(key), proofs[key]),
                    {{"key", key}});

@@ -13,10 +13,10 @@ constexpr std::size_t max_evidence = 8;
 constexpr std::size_t max_faults = 4;
 
 /// Returns "net-timeout", "crash", or "malformed-reply (field 'value' is missing)".
-std::string name_of_error(const Json& error) {
-  const Json& name = error.is_array() && !error.empty() ? error[0] : error;
-  if (name == malformed_reply && error.size() > 1)
-    return fmt::format("{} ({})", name.get<std::string>(), error[1].get<std::string>());
+std::string name_of_error(const Op& op) {
+  if (op.has_error(malformed_reply))
+    return fmt::format("{} ({})", malformed_reply, op.error_text());
+  const Json& name = op.error_name();
   if (name.is_null()) return "no error";
   return name.is_string() ? abbreviate(name.get<std::string>()) : quote(name);
 }
@@ -25,10 +25,9 @@ std::string name_of_error(const Json& error) {
 CheckResult causes_in(const History& history) {
   CheckResult causes;
   for (const Op& op : history) {
-    if (!op.error.is_array() || op.error.size() != 2 || !op.error[1].is_string()) continue;
-    const auto text = op.error[1].get<std::string>();
+    const std::string text = op.error_text();
     if (op.had_uncorrelated_reply()) causes.add("uncorrelated-reply", mention(op, text + '.'));
-    if (text.starts_with("`commit_offsets`"))
+    if (text.starts_with(commit_error_prefix) && !op.has_error(malformed_reply))
       causes.add("refused-commit",
                  Sentence("what {} polled does not count as polled: {}.", client_of(op), text));
   }
@@ -37,37 +36,40 @@ CheckResult causes_in(const History& history) {
 
 /// Returns the findings to explain, most relevant first.
 std::vector<Explanation> all_findings(const History& history, const Results& results) {
-  // Kinds that may have caused others, even if they are strict-only.
-  static const std::set<std::string> garbage = {"garbage-read", "never-add", "never-broadcast"};
+  // Reads of values that were never written. They can cause other anomalies, so they are shown even
+  // without --strict.
+  static const std::set<std::string> garbage = {
+      finding_kind::garbage_read, finding_kind::never_added, finding_kind::never_broadcast};
   std::vector<Explanation> all;
   const auto add = [&](const std::string& source, const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)
       for (const Finding& finding : findings)
-        if (!finding.strict_only || source == possible_cause || kind == mismatched_reply ||
-            garbage.contains(kind))
+        if (!finding.is_strict_only() || source == possible_cause ||
+            kind == finding_kind::mismatched_reply || garbage.contains(kind))
           all.push_back({finding, source});
   };
   for (const Verdict verdict : {Verdict::invalid, Verdict::unknown}) {
-    if (results.workload.verdict == verdict) add("workload", results.workload);
+    if (results.workload.verdict() == verdict) add(workload_check, results.workload);
     for (const auto& [source, result] : results.other_checks)
-      if (result.verdict == verdict) add(source, result);
+      if (result.verdict() == verdict) add(source, result);
   }
   if (all.empty()) return all;
   add(possible_cause, causes_in(history));
-  if (const auto late = results.other_checks.find("late-replies");
-      late != results.other_checks.end() && late->second.verdict == Verdict::valid)
+  if (const auto late = results.other_checks.find(late_replies_check);
+      late != results.other_checks.end() && late->second.verdict() == Verdict::valid)
     add(possible_cause, late->second);
   const auto rank = [&](const Explanation& each) {
-    const bool is_cause = each.kind == mismatched_reply || each.kind == "silenced" ||
-                          each.kind == malformed_reply || each.source == possible_cause;
+    const bool is_cause = each.kind == finding_kind::mismatched_reply ||
+                          each.kind == finding_kind::silenced || each.kind == malformed_reply ||
+                          each.source == possible_cause;
     return is_cause ? 0 : garbage.contains(each.kind) ? 1 : 2;
   };
   std::ranges::stable_sort(all, {}, rank);
   return all;
 }
 
-/// Returns the operation at this position as {invocation, completion}. If it has only one op, both
-/// are that op.
+/// Returns the invocation and completion of the op at this position. An unpaired op is returned as
+/// both.
 OpPair operation_at(const History& history, const std::vector<std::size_t>& pairs,
                     std::size_t position) {
   const std::size_t other = pairs[position] == unpaired ? position : pairs[position];
@@ -107,8 +109,7 @@ std::string describe_operation(const OpPair& op) {
   std::string text = fmt::format("{}, {}", client_of(invocation), invocation.f);
   if (!invocation.value.is_null()) text += " " + quote(invocation.value);
   if (&invocation == &completion) return text + ", no reply";
-  const std::string error =
-      completion.error.is_null() ? "" : ": " + name_of_error(completion.error);
+  const std::string error = completion.error.is_null() ? "" : ": " + name_of_error(completion);
   if (completion.type == OpType::fail) return text + ", failed" + error;
   if (completion.type == OpType::info) return text + ", outcome unknown" + error;
   const std::string reply = quote(completion.value);
@@ -160,16 +161,14 @@ Sentence errors_of(const History& history, const std::string& f) {
   for (const Op& op : history) {
     if (op.process == nemesis_process || (!f.empty() && op.f != f)) continue;
     if (op.type != OpType::fail && op.type != OpType::info) continue;
-    ++errors[name_of_error(op.error)];
+    ++errors[name_of_error(op)];
     if (!first) first = &op;
   }
   if (!first) return "no error was recorded.";
   std::vector<std::string> counts;
   for (const auto& [name, count] : errors) counts.push_back(fmt::format("{} {}", count, name));
-  const Json& error = first->error;
-  const bool has_text =
-      error.is_array() && error.size() == 2 && error[1].is_string() && error[1] != "";
-  const std::string text = has_text ? ": " + quote(error[1]) : "";
+  const bool has_text = !first->error_text().empty() && !first->has_error(malformed_reply);
+  const std::string text = has_text ? ": " + quote(first->error_text()) : "";
   return Sentence("{}. The first was the {} of {}{}.", joined(counts, ", "), first->f,
                   client_of(*first), text);
 }
@@ -199,7 +198,7 @@ std::map<std::string, std::string> strict_only_notes(const Results& results) {
   std::map<std::string, std::string> notes;
   const auto add = [&](const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)
-      if (findings.front().strict_only)
+      if (findings.front().is_strict_only())
         notes[kind] = fmt::format("--strict would fail this test: {}: {}",
                                   title_of(kind, result.count(kind)), findings.front().text);
   };

@@ -40,41 +40,49 @@ Json to_json(const Finding& finding) {
                {"nodes", finding.nodes},
                {"values", finding.values},
                {"text", finding.text}};
-  if (finding.strict_only) json["strict-only"] = true;
+  if (finding.is_strict_only()) json["strict-only"] = true;
   if (finding.count > 1) json["more"] = finding.count - 1;
   return json;
 }
 
 Json to_json(const CheckResult& result) {
   Json json = result.figures;
-  json["valid"] = to_json(result.verdict);
+  json["valid"] = to_json(result.verdict());
   for (const auto& [kind, findings] : result.findings)
     for (const Finding& finding : findings) json["explanations"].push_back(to_json(finding));
   return json;
 }
 
-void CheckResult::add(const std::string& kind, const Sentence& sentence, Json values) {
-  add_strict_only(kind, sentence, std::move(values));
-  findings[kind].back().strict_only = false;
-  verdict = Verdict::invalid;
+void CheckResult::add(const std::string& kind, const Sentence& sentence, Json values,
+                      Severity severity) {
+  constexpr std::size_t max_examples = 8;
+  std::vector<Finding>& examples = findings[kind];
+  if (examples.size() < max_examples) {
+    examples.push_back(
+        {kind, sentence.text, sentence.operations, sentence.nodes, std::move(values), severity});
+    return;
+  }
+  ++examples.back().count;
+  examples.back().severity = std::max(examples.back().severity, severity);
 }
 
 void CheckResult::add_strict_only(const std::string& kind, const Sentence& sentence, Json values) {
-  constexpr std::size_t max_examples = 8;
-  std::vector<Finding>& examples = findings[kind];
-  if (examples.size() == max_examples)
-    ++examples.back().count;
-  else
-    examples.push_back({kind, sentence.text, sentence.operations, sentence.nodes, std::move(values),
-                        /*strict_only=*/true});
+  add(kind, sentence, std::move(values), Severity::strict_only);
 }
 
 void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Json values) {
   for (auto& [kind, examples] : findings)
-    for (Finding& finding : examples) finding.strict_only = true;
-  add(error, sentence, std::move(values));
-  verdict = Verdict::unknown;
+    for (Finding& finding : examples) finding.severity = Severity::strict_only;
+  add(error, sentence, std::move(values), Severity::unknown);
   figures["error"] = error;
+}
+
+Verdict CheckResult::verdict() const {
+  Severity worst = Severity::harmless;
+  for (const auto& [kind, examples] : findings)
+    for (const Finding& finding : examples) worst = std::max(worst, finding.severity);
+  if (worst == Severity::harmless) return Verdict::valid;
+  return worst == Severity::unknown ? Verdict::unknown : Verdict::invalid;
 }
 
 std::size_t CheckResult::count(const std::string& kind) const {
@@ -87,7 +95,7 @@ std::size_t CheckResult::count(const std::string& kind) const {
 std::vector<std::string> CheckResult::kinds() const {
   std::vector<std::string> names;
   for (const auto& [kind, examples] : findings)
-    if (!examples.front().strict_only) names.push_back(kind);
+    if (!examples.front().is_strict_only()) names.push_back(kind);
   return names;
 }
 

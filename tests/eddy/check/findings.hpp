@@ -39,7 +39,8 @@ struct Sentence {
   void add_mentions(const auto&) {}  // other types mention nothing
 };
 
-/// Returns `words` as a mention of the operation. If they are empty, only a report shows it.
+/// Returns `words`, linked to the operation. Empty words add the operation to the evidence without
+/// naming it.
 Sentence mention(const Op& op, std::string words);
 
 /// Mentions the operation by its client: "c4 of n0", or "process 3" if the client is unknown.
@@ -76,6 +77,14 @@ enum class FailureKind {
   endless_events,
 };
 
+/// What a finding means for the verdict, in increasing order.
+enum class Severity {
+  strict_only,  ///< Maelstrom overlooks it: invalid with --strict, and otherwise valid
+  harmless,     ///< Maelstrom reports it, but the history is valid
+  unknown,      ///< the history cannot be checked
+  invalid,
+};
+
 /// An anomaly that a checker found.
 struct Finding {
   std::string kind;                      ///< "lost", "G1a"
@@ -83,25 +92,37 @@ struct Finding {
   std::vector<std::int64_t> operations;  ///< indices of the operations that the text mentions
   std::vector<std::string> nodes;        ///< the nodes of these operations, if known
   Json values = Json::object();          ///< for the report and the shrinker: "key", "value", ...
-  bool strict_only = false;              ///< Maelstrom overlooks it, so only --strict counts it
-  std::size_t count = 1;                 ///< the number of findings that this one represents
+  Severity severity = Severity::invalid;
+  std::size_t count = 1;  ///< the number of findings that this one represents
+
+  bool is_strict_only() const { return severity == Severity::strict_only; }
 };
 
 Json to_json(const Finding& finding);
 
-/// The kind of finding for a reply that does not match its request, whatever the nodes store. It
-/// may be the cause of all other findings, so it is explained first.
-inline constexpr const char* mismatched_reply = "mismatched-reply";
+/// The kinds of findings that code outside their checker looks for.
+namespace finding_kind {
+/// A reply that does not match its request. This can cause other anomalies, so it is reported
+/// first.
+inline constexpr char mismatched_reply[] = "mismatched-reply";
+inline constexpr char silenced[] = "silenced";
+inline constexpr char garbage_read[] = "garbage-read";
+inline constexpr char never_added[] = "never-add";
+inline constexpr char never_broadcast[] = "never-broadcast";
+inline constexpr char nothing_stable[] = "nothing-stable";
+inline constexpr char empty_graph[] = "empty-transaction-graph";
+inline constexpr char lost[] = "lost";              ///< may have the value "value"
+inline constexpr char final_read[] = "final-read";  ///< may have "value" and "least"
+inline constexpr char poll_skip[] = "poll-skip";    ///< may follow "int-"; has "key" and "skipped"
+}  // namespace finding_kind
 
 struct CheckResult {
-  Verdict verdict = Verdict::valid;
   std::map<std::string, std::vector<Finding>> findings = {};  ///< the first eight of each kind
   Json figures = Json::object();                              ///< statistics for results.json
   std::string summary = {};  ///< the main figures, as a line for the terminal
 
-  /// Adds a finding and makes the verdict invalid.
-  void add(const std::string& kind, const Sentence& sentence, Json values = Json::object());
-  /// Adds a finding that Maelstrom overlooks, and leaves the verdict unchanged.
+  void add(const std::string& kind, const Sentence& sentence, Json values = Json::object(),
+           Severity severity = Severity::invalid);
   void add_strict_only(const std::string& kind, const Sentence& sentence,
                        Json values = Json::object());
   /// Makes the verdict unknown, for a history on which Maelstrom's checker throws. Sets the figure
@@ -109,6 +130,8 @@ struct CheckResult {
   void set_unknown(const std::string& error, const Sentence& sentence,
                    Json values = Json::object());
 
+  /// Returns the verdict that follows from the most severe finding.
+  Verdict verdict() const;
   /// Returns the number of findings of this kind, including those that were not kept.
   std::size_t count(const std::string& kind) const;
   /// Returns the kinds of the findings that are not strict-only.

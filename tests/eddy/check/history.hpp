@@ -25,6 +25,10 @@ inline constexpr std::int64_t nemesis_process = -1;
 
 /// A reply of the wrong shape is recorded as the error [malformed_reply, reason, reply].
 inline constexpr const char* malformed_reply = "malformed-reply";
+/// The error of an operation that received no reply.
+inline constexpr const char* net_timeout = "net-timeout";
+/// Starts the text of the error of a kafka poll whose offsets could not be committed.
+inline constexpr const char* commit_error_prefix = "`commit_offsets`";
 
 /// One event of a history: the invocation of an operation, or its completion. `fail`
 /// means that the operation certainly did not happen, `info` that its outcome is unknown.
@@ -44,16 +48,19 @@ struct Op {
   std::string client = {};  ///< "c4"
   std::string node = {};    ///< "n0"
 
+  /// An error is a name, or a list [name, text, ...]. The name is null if there is no error.
+  const Json& error_name() const { return error.is_array() && !error.empty() ? error[0] : error; }
+  /// Returns "" if the error has no text.
+  std::string error_text() const {
+    return error.is_array() && error.size() > 1 && error[1].is_string()
+               ? error[1].get<std::string>()
+               : "";
+  }
   /// Whether the error has the form [name, ...].
-  bool has_error(const char* name) const {
-    return error.is_array() && !error.empty() && error[0] == name;
-  }
-  bool timed_out() const { return error == "net-timeout" || had_uncorrelated_reply(); }
-  /// Whether the operation timed out because its reply matched no request. error[1] describes the
-  /// reply.
-  bool had_uncorrelated_reply() const {
-    return error.is_array() && error.size() == 2 && error[0] == "net-timeout";
-  }
+  bool has_error(const std::string& name) const { return error.is_array() && error_name() == name; }
+  /// Whether the operation timed out because its reply, which error_text() describes, matched no
+  /// request.
+  bool had_uncorrelated_reply() const { return has_error(net_timeout) && !error_text().empty(); }
 };
 
 using History = std::vector<Op>;

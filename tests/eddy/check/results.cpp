@@ -1,6 +1,7 @@
 #include "tests/eddy/check/results.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "tests/eddy/check/built_in.hpp"
@@ -8,16 +9,12 @@
 namespace eddy {
 namespace {
 
-/// Counts the errors with which a node declines a request that it understood. A node that refuses
-/// every request gets no credit for this.
-void count_refusals(const History& history, StatsByF& stats) {
-  static const std::vector<Json> refusals = {"abort", "key-does-not-exist", "key-already-exists",
-                                             "precondition-failed", "txn-conflict"};
-  if (sum_of(stats).ok == 0) return;
-  for (const Op& op : history)
-    if (op.type == OpType::fail && op.error.is_array() && !op.error.empty() &&
-        contains(refusals, op.error[0]))
-      ++stats[op.f].refused;
+/// Whether a node rejected a request that it understood.
+bool is_refusal(const Op& op) {
+  static const Words refusals = {"abort", "key-does-not-exist", "key-already-exists",
+                                 "precondition-failed", "txn-conflict"};
+  return op.type == OpType::fail &&
+         std::ranges::any_of(refusals, std::bind_front(&Op::has_error, &op));
 }
 
 /// {"valid", "count", "ok-count", "fail-count", "info-count"}, as in Jepsen.
@@ -42,15 +39,15 @@ Json explanation_json(const Explanation& explanation) {
 }
 
 /// Makes strict-only findings count like all others.
-void count_strict_only(CheckResult& result) {
+void promote_strict_findings(CheckResult& result) {
   for (auto& [kind, findings] : result.findings)
     for (Finding& finding : findings)
-      if (std::exchange(finding.strict_only, false)) result.verdict = Verdict::invalid;
+      if (finding.is_strict_only()) finding.severity = Severity::invalid;
 }
 
 }  // namespace
 
-StatsByF operation_stats(const History& history) {
+StatsByF operation_stats(const History& history, bool is_custom) {
   StatsByF by_f;
   std::map<std::string, std::vector<double>> latencies_ms;
   const std::vector<std::size_t> pairs = pair_ops(history);
@@ -59,6 +56,7 @@ StatsByF operation_stats(const History& history) {
     if (op.process == nemesis_process || op.type == OpType::invoke) continue;
     OperationStats& stats = by_f[op.f];
     ++(op.type == OpType::ok ? stats.ok : op.type == OpType::fail ? stats.fail : stats.info);
+    if (is_custom && is_refusal(op)) ++stats.refused;
     if (op.type == OpType::ok)
       latencies_ms[op.f].push_back(glomers::to_ms(Time(op.time_ns - history[pairs[i]].time_ns)));
   }
@@ -69,6 +67,11 @@ StatsByF operation_stats(const History& history) {
     stats.p95_ms = quantile(sorted, 0.95);
     stats.p99_ms = quantile(sorted, 0.99);
     stats.max_ms = sorted.back();
+  }
+  for (auto& [f, stats] : by_f) {
+    if (latencies_ms.empty()) stats.refused = 0;  // rejections count only if something succeeded
+    // In the built-in workloads, `crash` restarts a client and never succeeds.
+    stats.has_success = stats.ok > 0 || stats.refused > 0 || (f == "crash" && !is_custom);
   }
   return by_f;
 }
@@ -88,29 +91,23 @@ double achieved_rate(const History& history, Time main_phase) {
   return 1000 * static_cast<double>(begun) / glomers::to_ms(main_phase);
 }
 
-bool has_success(const Results& results, const std::string& f) {
-  const OperationStats& stats = results.stats.at(f);
-  // In the built-in workloads, `crash` restarts a client and never succeeds.
-  return stats.ok > 0 || stats.refused > 0 || (f == "crash" && !results.is_custom);
-}
-
 CheckResult check_replies(const History& history) {
   CheckResult result;
   for (const Op& op : history) {
     if (!op.has_error(malformed_reply) || op.error.size() != 3) continue;
     result.add(malformed_reply,
                Sentence("{} sent `{}` and received a malformed reply: {}, got {}", client_of(op),
-                        op.f, op.error[1].get<std::string>(), op.error[2].get<std::string>()));
+                        op.f, op.error_text(), op.error[2].get<std::string>()));
   }
   return result;
 }
 
-CheckResult check_stats(const History& history, const Results& results) {
+CheckResult check_stats(const History& history, const StatsByF& stats) {
   CheckResult result;
-  for (const auto& [f, each] : results.stats)
-    if (!has_success(results, f))
-      result.add("stats", Sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
-                                   errors_of(history, f)));
+  for (const auto& [f, each] : stats)
+    if (!each.has_success)
+      result.add(stats_check, Sentence("none of the {} `{}` operations succeeded: {}", each.count(),
+                                       f, errors_of(history, f)));
   return result;
 }
 
@@ -134,46 +131,37 @@ void check_final_ops(const History& history, Time load_end, CheckResult& result)
   }
 }
 
-Verdict worst_verdict(const Results& results) {
-  Verdict worst = results.workload.verdict;
-  for (const auto& [name, result] : results.other_checks) worst = std::max(worst, result.verdict);
-  return worst;
-}
-
-void set_verdict(const History& history, bool strict, Results& results) {
-  if (strict) {
-    count_strict_only(results.workload);
-    for (auto& [name, result] : results.other_checks) count_strict_only(result);
-  }
-  if (worst_verdict(results) == Verdict::valid && results.stats.empty()) {
-    results.workload.add_strict_only("no-operations",
-                                     "no operation completed, so there is nothing to check.");
-    if (strict) count_strict_only(results.workload);
-  }
-  results.verdict = worst_verdict(results);
-  results.explanations = explain(history, results);
-}
-
-Results check_workload(const Checker& checker, const History& history, const History& promised,
-                       const CheckOptions& options) {
+Results judge(const Checker& checker, const History& history, CheckResult workload,
+              ChecksByName other_checks, bool strict) {
   Results results;
   results.is_custom = checker.is_custom;
-  results.workload = check(checker, promised, options);
-  results.stats = operation_stats(history);
-  if (checker.is_custom) count_refusals(history, results.stats);
+  results.stats = operation_stats(history, checker.is_custom);
+  for (auto& [name, result] : other_checks) {
+    if (strict) promote_strict_findings(result);
+    results.verdict = std::max(results.verdict, result.verdict());
+  }
+  if (strict) promote_strict_findings(workload);
+  if (results.passed() && workload.verdict() == Verdict::valid && results.stats.empty())
+    workload.add("no-operations", "no operation completed, so there is nothing to check.",
+                 Json::object(), strict ? Severity::invalid : Severity::strict_only);
+  results.verdict = std::max(results.verdict, workload.verdict());
+  results.workload = std::move(workload);
+  results.other_checks = std::move(other_checks);
+  results.explanations = explain(history, results);
   return results;
 }
 
 Results check_history(const Checker& checker, const History& history, const CheckOptions& options,
                       bool strict) {
-  Results results = check_workload(checker, history, history, options);
+  CheckResult workload = check(checker, history, options);
+  ChecksByName other_checks;
   if (strict) {
-    check_final_ops(history, glomers::never, results.workload);
-    results.other_checks = {{"stats", check_stats(history, results)},
-                            {"malformed-replies", check_replies(history)}};
+    check_final_ops(history, glomers::never, workload);
+    other_checks = {
+        {stats_check, check_stats(history, operation_stats(history, checker.is_custom))},
+        {"malformed-replies", check_replies(history)}};
   }
-  set_verdict(history, strict, results);
-  return results;
+  return judge(checker, history, std::move(workload), std::move(other_checks), strict);
 }
 
 std::set<std::string> Results::anomalies() const {
@@ -183,26 +171,25 @@ std::set<std::string> Results::anomalies() const {
   return kinds;
 }
 
+std::string Results::first_anomaly() const {
+  for (const Explanation& explanation : explanations)
+    if (explanation.source != possible_cause) return explanation.kind;
+  return "";
+}
+
 bool Results::fails_like(const Results& other) const {
-  const auto first_anomaly = [](const Results& results) {
-    const auto first = std::ranges::find_if(results.explanations, [](const Explanation& each) {
-      return each.source != possible_cause;
-    });
-    return first == results.explanations.end() ? "" : first->kind;
-  };
   return verdict == other.verdict && node_failure == other.node_failure &&
-         broken_invariant == other.broken_invariant &&
-         first_anomaly(*this) == first_anomaly(other) &&
+         broken_invariant == other.broken_invariant && first_anomaly() == other.first_anomaly() &&
          std::ranges::includes(other.anomalies(), anomalies());
 }
 
 bool Results::is_inconclusive() const {
-  static const std::set<std::string> too_little_data = {"stats", "nothing-stable",
-                                                        "empty-transaction-graph"};
+  static const std::set<std::string> too_little_data = {stats_check, finding_kind::nothing_stable,
+                                                        finding_kind::empty_graph};
   const std::set<std::string> kinds = anomalies();
   // A custom checker may give its findings any name.
   for (const Explanation& each : explanations)
-    if (each.source == "workload" && is_custom) return false;
+    if (each.source == workload_check && is_custom) return false;
   return faults_explain && !kinds.empty() && std::ranges::includes(too_little_data, kinds);
 }
 
@@ -223,8 +210,8 @@ Json to_json(const Results& results) {
   json["stats"]["by-f"] = Json::object();
   json["latencies"] = Json::object();
   for (const auto& [f, stats] : results.stats) {
-    json["stats"]["by-f"][f] = counts_json(stats, has_success(results, f));
-    if (!has_success(results, f)) json["stats"]["valid"] = false;
+    json["stats"]["by-f"][f] = counts_json(stats, stats.has_success);
+    if (!stats.has_success) json["stats"]["valid"] = false;
     if (stats.ok > 0)
       json["latencies"][f] = {{"count", stats.ok},
                               {"p50", stats.p50_ms},

@@ -18,7 +18,10 @@ struct OperationStats {
   std::size_t ok = 0;
   std::size_t fail = 0;
   std::size_t info = 0;
-  std::size_t refused = 0;  ///< failures that a custom workload may expect; included in `fail`
+  /// Rejections such as `abort`, counted for custom workloads only. Included in `fail`.
+  std::size_t refused = 0;
+  /// Whether an operation succeeded or was validly rejected. Always true for the built-in `crash`.
+  bool has_success = false;
   // Latency quantiles of the successful operations.
   double p50_ms = 0;
   double p95_ms = 0;
@@ -29,7 +32,7 @@ struct OperationStats {
 };
 
 using StatsByF = std::map<std::string, OperationStats>;
-StatsByF operation_stats(const History& history);
+StatsByF operation_stats(const History& history, bool is_custom = false);
 /// Adds up ok, fail and info.
 OperationStats sum_of(const StatsByF& stats);
 
@@ -38,7 +41,7 @@ double achieved_rate(const History& history, Time main_phase);
 
 /// A finding, with context from the history and the messages.
 struct Explanation : Finding {
-  std::string source;  ///< "workload", a key of Results::other_checks, or possible_cause
+  std::string source;  ///< workload_check, possible_cause or a key of Results::other_checks
   std::optional<std::int64_t> time_ns = {};  ///< the time of the first operation
   std::vector<std::string> evidence = {};    ///< "1.204 s: c4 of n0, write [3,5], ok"
   std::string circumstances = {};            ///< describes the faults that affected its nodes
@@ -46,21 +49,26 @@ struct Explanation : Finding {
   std::optional<std::size_t> message = {};   ///< the id of the message that `cause` refers to
 };
 
-/// The source of an explanation that may have caused others, but is not an anomaly itself.
-inline constexpr const char* possible_cause = "causes";
+// The names of the checks that other code looks for.
+inline constexpr char workload_check[] = "workload";
+inline constexpr char stats_check[] = "stats";  ///< also the kind of its findings
+inline constexpr char availability_check[] = "availability";
+inline constexpr char late_replies_check[] = "late-replies";
+inline constexpr char possible_cause[] = "causes";  ///< may explain anomalies, but is not one
+
+using ChecksByName = std::map<std::string, CheckResult>;
 
 /// The results of all checks of one history.
 struct Results {
-  Verdict verdict = Verdict::valid;                 ///< the worst verdict of any check
-  CheckResult workload;                             ///< the result of the workload's checker
-  std::map<std::string, CheckResult> other_checks;  ///< "availability", "quiescence", ...
-  std::vector<Explanation> explanations;            ///< why the verdict is not valid
-  std::vector<std::string> notes;                   ///< sentences without a final period
+  Verdict verdict = Verdict::valid;       ///< the worst verdict of any check
+  CheckResult workload;                   ///< the result of the workload's checker
+  ChecksByName other_checks;              ///< "availability", "quiescence", ...
+  std::vector<Explanation> explanations;  ///< why the verdict is not valid
+  std::vector<std::string> notes;         ///< sentences without a final period
   StatsByF stats;
 
-  bool is_custom = false;        ///< true for a user's own workload
-  bool passes_maelstrom = true;  ///< true if Maelstrom would call the test valid
-  bool faults_explain = false;   ///< true if faults account for operations that never succeeded
+  bool is_custom = false;       ///< true for a user's own workload
+  bool faults_explain = false;  ///< true if faults account for operations that never succeeded
 
   std::string error;                        ///< why the test ended early, if it did
   std::optional<FailureKind> node_failure;  ///< set if a node caused the error
@@ -69,6 +77,8 @@ struct Results {
   bool passed() const { return verdict == Verdict::valid; }
   /// Returns the kinds of the explanations, except for possible causes: "lost", "G1a".
   std::set<std::string> anomalies() const;
+  /// Returns the kind of the first explanation that is not a possible cause, or "".
+  std::string first_anomaly() const;
   /// Whether this test has the same verdict and the same first anomaly as the other, and no anomaly
   /// that the other lacks.
   bool fails_like(const Results& other) const;
@@ -84,17 +94,12 @@ Json to_json(const Results& results);
 Results check_history(const Checker& checker, const History& history, const CheckOptions& options,
                       bool strict = false);
 
-// The steps of check_history(), for callers that add checks of their own.
+/// Combines the results of checks that the caller has run into a verdict, and explains it.
+Results judge(const Checker& checker, const History& history, CheckResult workload,
+              ChecksByName other_checks, bool strict);
 
-/// Counts the operations of `history`, and runs the checker on `promised`: the same history, or the
-/// part of it that the nodes' guarantees cover. Sets no verdict.
-Results check_workload(const Checker& checker, const History& history, const History& promised,
-                       const CheckOptions& options);
-
-/// Requires has_success() for each operation name.
-CheckResult check_stats(const History& history, const Results& results);
-/// Whether some operation with this name succeeded, or none had to.
-bool has_success(const Results& results, const std::string& f);
+/// Requires OperationStats::has_success for each operation name.
+CheckResult check_stats(const History& history, const StatsByF& stats);
 
 /// Reports malformed replies.
 CheckResult check_replies(const History& history);
@@ -102,11 +107,6 @@ CheckResult check_replies(const History& history);
 /// Requires each node to complete a final operation, because its final state is unknown otherwise.
 /// An operation is final if it is marked as such, or was invoked after `load_end`.
 void check_final_ops(const History& history, Time load_end, CheckResult& result);
-
-Verdict worst_verdict(const Results& results);
-
-/// Sets the verdict and the explanations. This is the last step.
-void set_verdict(const History& history, bool strict, Results& results);
 
 // Explanations.
 

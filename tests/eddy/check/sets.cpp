@@ -92,7 +92,7 @@ class ElementScanner {
           {{"value", element.value}});
     };
     if (!element.added)
-      return report("never-" + add_,
+      return report(add_ == "add" ? finding_kind::never_added : finding_kind::never_broadcast,
                     add_ == "add" ? ", which nobody had added." : ", which nobody had broadcast.");
     if (std::exchange(element.last_reader, &completion) == &completion)
       return report("repeated", " more than once in one list.");
@@ -158,7 +158,7 @@ void explain_lost(const Element& element, CheckResult& result) {
       known.f == "read"
           ? client_of(known) + " had read it."
           : mention(known, known.node.empty() ? "a node" : known.node) + " had acknowledged it.";
-  result.add("lost",
+  result.add(finding_kind::lost,
              Sentence("{} did not read value {}, {:.3g} s after {}", client_of(absent),
                       quote(element.value), delay_s, proof),
              {{"value", element.value}});
@@ -202,11 +202,10 @@ CheckResult check_set_full(const History& history, const std::string& add) {
                                  ms["0.5"].dump(), ms["1"].dump(), lost.size(), stale.size());
   }
   if (!lost.empty()) result.figures["lost-latencies"] = latency_quantiles(lost);
-  if (lost.empty() && stable.empty()) {
-    result.add("nothing-stable",
-               "no read began after a value had been acknowledged, so there is nothing to check.");
-    result.verdict = Verdict::unknown;
-  }
+  if (lost.empty() && stable.empty())
+    result.add(finding_kind::nothing_stable,
+               "no read began after a value had been acknowledged, so there is nothing to check.",
+               Json::object(), Severity::unknown);
   return result;
 }
 

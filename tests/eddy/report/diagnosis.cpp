@@ -216,8 +216,8 @@ bool nodes_share_nothing(const Trial& trial) {
   const bool needs_no_sharing = options.workload == "echo" || options.workload == "unique-ids";
   if (needs_no_sharing || options.node_count == 1 || results.explanations.empty()) return false;
   const Explanation& first = results.explanations.front();
-  return trial.traffic.servers.sent == 0 && first.source == "workload" &&
-         first.kind != mismatched_reply;
+  return trial.traffic.servers.sent == 0 && first.source == workload_check &&
+         first.kind != finding_kind::mismatched_reply;
 }
 
 /// Reports operations that timed out although no fault was active: as an explanation, or as a note
@@ -245,7 +245,7 @@ void add_timeouts(const MessageLog& log, Trial& trial) {
         std::ranges::any_of(trial.violations.silenced, was_ignored))
       continue;
     ++totals[invocation.f];
-    if (op.completion.error != "net-timeout") continue;
+    if (op.completion.error != net_timeout) continue;
     if (!timeouts.empty() && timeouts.front()->f != invocation.f) continue;
     timeouts.push_back(&invocation);
     nodes.insert(invocation.node);
@@ -280,19 +280,21 @@ void add_causes(const MessageLog& log, Trial& trial) {
   add_timeouts(log, trial);
 
   // The other causes need every message, and the log has none from a silenced node.
-  const auto is_silenced = [](const Explanation& each) { return each.kind == "silenced"; };
+  const auto is_silenced = [](const Explanation& each) {
+    return each.kind == finding_kind::silenced;
+  };
   if (!log.is_complete() || std::ranges::any_of(explanations, is_silenced)) return;
   for (Explanation& explanation : explanations) {
     const Json& values = explanation.values;
     Cause cause;
-    if (explanation.kind == "final-read" && values.contains("least") &&
+    if (explanation.kind == finding_kind::final_read && values.contains("least") &&
         values["value"] < values["least"] && !explanation.operations.empty()) {
       const Op& read = *find_op(trial.history, explanation.operations.front());
       cause = explain_stale_read(log, trial.began, read);
-    } else if (explanation.kind == "lost" && values.contains("value")) {
+    } else if (explanation.kind == finding_kind::lost && values.contains("value")) {
       cause = explain_lost_value(log, trial, values["value"], explanation.nodes);
       if (cause.text.empty()) cause = explain_lost_value(log, trial, values["value"], all_nodes);
-    } else if (explanation.kind.ends_with("poll-skip")) {
+    } else if (explanation.kind.ends_with(finding_kind::poll_skip)) {
       cause = explain_skip(log, trial, explanation);
       explanation.text += std::exchange(cause.text, "");  // context, not necessarily the cause
     }

@@ -23,7 +23,8 @@ std::string verdict_lines(const Results& results) {
   for (const std::string& note : results.notes) text += "note        " + note + '\n';
   if (results.passed())
     for (const auto& [kind, note] : strict_only_notes(results))
-      if (kind != "silenced") text += "note        " + note + '\n';  // which already has a note
+      // Silenced nodes are already listed in results.notes.
+      if (kind != finding_kind::silenced) text += "note        " + note + '\n';
   return text;
 }
 

@@ -43,7 +43,7 @@ bool only_unavailable(const Json& results) {
   for (const Json& each : results.value("explanations", Json::array()))
     parts.insert(each.value("part", ""));
   parts.erase(possible_cause);
-  return parts == std::set<Json>{"availability"};
+  return parts == std::set<Json>{availability_check};
 }
 
 }  // namespace

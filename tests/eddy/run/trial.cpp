@@ -13,7 +13,9 @@ namespace {
 /// Adds a protocol violation. Maelstrom tolerates these, so only a strict test fails.
 void add_violation(const std::string& kind, const std::string& node, const std::string& text,
                    CheckResult& result) {
-  result.findings[kind].push_back({kind, text, {}, {node}, Json::object(), /*strict_only=*/true});
+  Sentence sentence = text;
+  sentence.nodes = {node};
+  result.add_strict_only(kind, sentence);
 }
 
 CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
@@ -22,7 +24,7 @@ CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
   const auto begun = static_cast<double>(trial.traffic.operations);
   const double fraction = begun == 0 ? 1 : static_cast<double>(sum_of(stats).ok) / begun;
   result.figures["ok-fraction"] = fraction;
-  // Maelstrom rounds the share to 32 bits, so 9 of 10 is less than 0.9.
+  // Maelstrom compares a 32-bit float, so 9 of 10 is less than 0.9.
   if (!minimum || static_cast<double>(static_cast<float>(fraction)) >= *minimum) return result;
   result.add("availability",
              Sentence("only {:.6g} % of all operations succeeded: {}", 100 * fraction,
@@ -37,7 +39,7 @@ bool faults_explain(const Trial& trial, const Results& results) {
   std::vector<FaultSpan> faults = effective_faults(trial);
   if (trial.was_directed) faults = {{nullptr, 0, trial.main_phase.count()}};
   for (const auto& [invocation, op] : completed_ops(trial.history)) {
-    if (has_success(results, op.f)) continue;
+    if (results.stats.at(op.f).has_success) continue;
     if (op.has_error("key-does-not-exist") || op.has_error("precondition-failed")) continue;
     const std::int64_t since_ns = invocation.time_ns - recovery_time.count(), until_ns = op.time_ns;
     const auto overlaps = [&](const FaultSpan& fault) {
@@ -49,22 +51,22 @@ bool faults_explain(const Trial& trial, const Results& results) {
 }
 
 /// Adds the checks that Maelstrom does not have.
-void add_extra_checks(const Trial& trial, std::map<std::string, CheckResult>& parts) {
+void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   const TestOptions& options = trial.options;
-  parts["malformed-replies"] = check_replies(trial.history);
-  CheckResult& late_replies = parts["late-replies"];
+  checks["malformed-replies"] = check_replies(trial.history);
+  CheckResult& late_replies = checks[late_replies_check];
   for (const auto& [node, time, reason] : trial.violations.silenced)
-    add_violation("silenced", node, node + ' ' + reason, late_replies);
-  CheckResult& spoofed_senders = parts["spoofed-senders"];
+    add_violation(finding_kind::silenced, node, node + ' ' + reason, late_replies);
+  CheckResult& spoofed_senders = checks["spoofed-senders"];
   for (const auto& [node, spoofed] : trial.violations.spoofed_senders)
     add_violation("spoofed-senders", node,
                   fmt::format("{} sent {} messages with a spoofed `src`. The first, at {}, was {}",
                               node, spoofed.count, in_seconds((spoofed.time - trial.began).count()),
                               abbreviate(json_text(spoofed.first))),
                   spoofed_senders);
-  const auto expect = [&](const char* part, std::optional<bool> holds, const char* otherwise) {
-    if (holds.has_value()) parts[part] = {};
-    if (!holds.value_or(true)) parts[part].add(part, otherwise);
+  const auto expect = [&](const char* name, std::optional<bool> holds, const char* otherwise) {
+    if (holds.has_value()) checks[name] = {};
+    if (!holds.value_or(true)) checks[name].add(name, otherwise);
   };
   expect("quiescence", trial.quiescent,
          "nodes and services still sent messages 60 s after the last operation. If nodes send "
@@ -76,10 +78,11 @@ void add_extra_checks(const Trial& trial, std::map<std::string, CheckResult>& pa
   const bool only_partitions = std::ranges::all_of(
       options.faults, [](const std::string& fault) { return fault == "partition"; });
   const auto& check_propagation = workload_kind(options.workload).checker.check_propagation;
-  // Targeted tests look for wrong results. A node may wait for the end of a partition.
+  // Skip the propagation deadlines under targeted faults: a node may legitimately wait for a
+  // partition to heal.
   const bool is_timed = !options.targeted || options.faults.empty();
   if (options.strict && is_timed && only_partitions && check_propagation)
-    parts["propagation"] =
+    checks["propagation"] =
         check_propagation(trial.history, {node_ids(options), glomers::from_ms(options.latency_ms)});
 }
 
@@ -92,13 +95,13 @@ Words idle_faults(const Trial& trial) {
   return idle;
 }
 
-Words notes_on_trial(const Trial& trial, const Results& results) {
+Words notes_on_trial(const Trial& trial, const Results& results, bool passes_maelstrom) {
   Words all;
   if (results.passed()) {  // otherwise these are among the explanations
     for (const Silenced& each : trial.violations.silenced)
       all.push_back(each.node + ' ' + each.reason);
     const auto uncorrelated = std::ranges::find_if(trial.history, &Op::had_uncorrelated_reply);
-    if (uncorrelated != trial.history.end()) all.push_back(uncorrelated->error[1]);
+    if (uncorrelated != trial.history.end()) all.push_back(uncorrelated->error_text());
   }
   for (const std::string& note : notes(trial.options)) all.push_back(note);
   if (const Words idle = idle_faults(trial); results.passed() && !idle.empty())
@@ -118,7 +121,7 @@ Words notes_on_trial(const Trial& trial, const Results& results) {
   if (trial.was_busy())
     all.push_back(fmt::format("the machine was busy: latencies may be up to {} ms too high",
                               std::lround(glomers::to_ms(trial.lag))));
-  if (!results.passed() && results.passes_maelstrom)
+  if (!results.passed() && passes_maelstrom)
     all.push_back(fmt::format("Maelstrom would call this test valid: it does not report {}",
                               joined(results.anomalies(), ", ")));
   return all;
@@ -160,19 +163,23 @@ Results check_test(const Trial& trial) {
   const bool stores_data = checker.is_custom || checker.check_final_reads;
   if (tolerance == glomers::CrashTolerance::survivors && stores_data)
     of_survivors = history_of_survivors(history);
-  const History& promised = of_survivors ? *of_survivors : history;
-  Results results = check_workload(checker, history, promised, {options.consistency_models});
-  check_final_ops(history, trial.main_phase + 5s, results.workload);
-  results.other_checks = {{"stats", check_stats(history, results)},
-                          {"availability", check_availability(trial, results.stats)}};
-  results.passes_maelstrom = !tolerance && worst_verdict(results) == Verdict::valid;
-  if (tolerance && trial.first_final && results.workload.count("lost") == 0)
-    results.other_checks["crash-tolerance"] =
-        check_crash_tolerance(checker, promised, *trial.first_final);
-  add_extra_checks(trial, results.other_checks);
-  set_verdict(history, options.strict, results);
+  const History& guaranteed_history = of_survivors ? *of_survivors : history;
+  CheckResult workload = check(checker, guaranteed_history, {options.consistency_models});
+  check_final_ops(history, trial.main_phase + 5s, workload);
+
+  const StatsByF stats = operation_stats(history, checker.is_custom);
+  ChecksByName checks = {{stats_check, check_stats(history, stats)},
+                         {availability_check, check_availability(trial, stats)}};
+  bool passes_maelstrom = !tolerance && workload.verdict() == Verdict::valid;
+  for (const auto& [name, result] : checks) passes_maelstrom &= result.verdict() == Verdict::valid;
+  if (tolerance && trial.first_final && workload.count(finding_kind::lost) == 0)
+    checks["crash-tolerance"] =
+        check_crash_tolerance(checker, guaranteed_history, *trial.first_final);
+  add_extra_checks(trial, checks);
+
+  Results results = judge(checker, history, std::move(workload), std::move(checks), options.strict);
   results.faults_explain = !results.passed() && faults_explain(trial, results);
-  results.notes = notes_on_trial(trial, results);
+  results.notes = notes_on_trial(trial, results, passes_maelstrom);
   return results;
 }
 
@@ -181,6 +188,14 @@ Results results_of_error(const TestOptions& options, const std::string& error) {
   results.verdict = Verdict::invalid;
   results.error = error;
   results.notes = notes(options);
+  return results;
+}
+
+Results results_of_failure(const TestOptions& options, const NodeFailure& failure) {
+  Results results = results_of_error(options, failure.what());
+  results.node_failure = failure.kind;
+  results.broken_invariant = failure.invariant;
+  results.explanations = {{{"node failure", failure.what(), {}, {failure.node}}, "error"}};
   return results;
 }
 

@@ -20,7 +20,7 @@ struct Trial {
   TestOptions options;
   History history;
   Violations violations;
-  std::vector<std::string> node_notes;  ///< about what the nodes sent and did
+  std::vector<std::string> node_notes;  ///< warnings about the nodes' behavior
   Traffic traffic;
   /// Whether nodes and services stopped sending after the test, apart from probes for crashed
   /// nodes. Set only in virtual time, and only for nodes without heartbeats.
@@ -54,6 +54,7 @@ Results check_test(const Trial& trial);
 
 /// Returns the results of a test that was aborted by an error.
 Results results_of_error(const TestOptions& options, const std::string& error);
+Results results_of_failure(const TestOptions& options, const NodeFailure& failure);
 
 /// Returns notes about options that have no effect or limit the test, without full stops.
 Words notes(const TestOptions& options);

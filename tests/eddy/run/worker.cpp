@@ -137,7 +137,7 @@ Op Worker::make_op(OpType type, Json value) const {
 void Worker::complete(Completion completion) {
   Op op = make_op(completion.type, std::move(completion.value));
   op.error = std::move(completion.error);
-  if (op.error == "net-timeout" && !port_->uncorrelated_reply().empty())
+  if (op.error == net_timeout && !port_->uncorrelated_reply().empty())
     op.error = {op.error, port_->uncorrelated_reply()};
   op.committed = std::move(completion.committed);
   op.unrequested = std::move(completion.unrequested);

@@ -14,7 +14,7 @@ Completion completion_of(const RpcResult& result, OnError on_error, const Json& 
   const bool has_failed = on_error == OnError::always_fail ||
                           (on_error == OnError::fail_if_definite && error.definite());
   const Json description = error.code == glomers::ErrorCode::timeout && !result.value
-                               ? Json("net-timeout")
+                               ? Json(net_timeout)
                                : Json::array({glomers::to_string(error.code), error.what()});
   return {has_failed ? OpType::fail : OpType::info, value, description};
 }

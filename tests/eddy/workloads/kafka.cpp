@@ -79,7 +79,8 @@ class KafkaClient {
       const auto fail = [done](Completion end) {
         if (!end.error.is_array()) return done(end);
         const char* const what = end.error[0] == malformed_reply ? "" : " was refused";
-        end.error[1] = fmt::format("`commit_offsets`{}: {}", what, end.error[1].get<std::string>());
+        end.error[1] =
+            fmt::format("{}{}: {}", commit_error_prefix, what, end.error[1].get<std::string>());
         done(end);
       };
       call(port, invocation,

@@ -131,7 +131,8 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
   const auto from = log.slots.find(last->last_offset());
   const auto to = log.slots.find(message.last_offset());
   const std::ptrdiff_t delta = to->second.position - from->second.position;
-  std::string kind = delta > 1 ? what + "-skip" : "nonmonotonic-" + what;
+  const char* const skip = what == "poll" ? finding_kind::poll_skip : "send-skip";
+  std::string kind = delta > 1 ? skip : "nonmonotonic-" + what;
   if (last_op == &op) kind = "int-" + kind;
   if (delta == 1 || kind == "send-skip") return;
 
@@ -149,7 +150,9 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
     sentence += ", but offsets must increase.";
   }
   if (last_op != &op) sentence += mention(*last_op->completion, "");
-  result.add(kind, sentence, values);
+  // Other sends may come between those of a transaction.
+  result.add(kind, sentence, values,
+             kind == "int-send-skip" ? Severity::harmless : Severity::invalid);
 }
 
 /// poll-skip, nonmonotonic-poll, nonmonotonic-send: the messages that a process polls from a log
@@ -367,7 +370,7 @@ void add_cycle(const KafkaHistory& history, const std::vector<Dependency>& cycle
 void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   const TxnGraph graph = build_graph(history);
   if (!graph.has_data_edges && !graph.has_realtime_edges)
-    result.add("empty-transaction-graph",
+    result.add(finding_kind::empty_graph,
                "no operation began after another one or polled its message, so there is nothing to "
                "check.");
   const std::vector<int> groups =
@@ -415,13 +418,11 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   find_late_inserts(kafka, result);
   find_wrong_commits(kafka, result);
   find_exception(kafka, result);
-  if (result.verdict == Verdict::unknown) return result;
+  if (result.verdict() == Verdict::unknown) return result;
 
-  // int-send-skip is not an error: other sends may come between those of a transaction.
   const std::vector<std::string> errors = result.kinds();
   std::vector<std::string> bad = errors;
   std::erase(bad, "int-send-skip");
-  result.verdict = bad.empty() ? Verdict::valid : Verdict::invalid;
   result.figures = {{"error-types", errors}, {"bad-error-types", bad}, {"counts", Json::object()}};
   add_worst_lag(kafka, result);
   for (const std::string& kind : errors)

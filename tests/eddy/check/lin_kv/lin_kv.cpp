@@ -42,7 +42,7 @@ class KeyChecker {
         throw CheckerError("too-many-orders", "too many operations were in flight at once");
     } catch (const CheckerError& error) {
       result.add(error.code, Sentence("key {} cannot be checked: {}.", quote(key_), error.sentence),
-                 {{"key", key_}});
+                 {{"key", key_}}, Severity::unknown);
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
     if (has_ignored_reply_) check_strictly(result);
@@ -213,7 +213,6 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
     entries.push_back(std::move(entry));
   }
   result.figures = {{"failures", failures}, {"keys", entries}};
-  if (failures.empty() && !entries.empty()) result.verdict = Verdict::unknown;
   return result;
 }
 

@@ -14,10 +14,10 @@ namespace {
 void check_not_causal(const char* history) {
   const CheckResult result = check_script(history, "causal");
   CAPTURE(history, to_json(result));
-  CHECK(result.verdict == Verdict::invalid);
+  CHECK(result.verdict() == Verdict::invalid);
   CHECK(result.figures["anomaly-types"] == Json::array({"causality"}));
   for (const char* weaker : {"causal-cerone", "strong-session-read-committed"})
-    CHECK(check_script(history, weaker).verdict == Verdict::valid);
+    CHECK(check_script(history, weaker).verdict() == Verdict::valid);
 }
 
 }  // namespace
@@ -31,7 +31,7 @@ TEST_CASE("concurrent writes may be seen in any order that all agree on") {
     2 txn r x 2
     3 txn r x 2)",
                      "causal")
-            .verdict == Verdict::valid);
+            .verdict() == Verdict::valid);
   check_not_causal(R"(
     0 txn w x 1
     1 txn w x 2
@@ -76,8 +76,8 @@ TEST_CASE("a stale read is causal if the process has seen nothing newer") {
   CHECK(check_script(
             "0 txn w x 1 \n 0 txn w y 1 \n 1 txn r x 1 \n 1 txn r y \n 2 txn r y \n 2 txn r x",
             "causal")
-            .verdict == Verdict::valid);
-  CHECK(check_script("0 txn append x 1 \n 1 txn r x [1] \n 2 txn r x", "causal").verdict ==
+            .verdict() == Verdict::valid);
+  CHECK(check_script("0 txn append x 1 \n 1 txn r x [1] \n 2 txn r x", "causal").verdict() ==
         Verdict::valid);
 }
 

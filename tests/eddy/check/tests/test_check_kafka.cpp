@@ -80,7 +80,7 @@ TEST_CASE("kafka's checker finds each of Maelstrom's errors") {
     }
     CHECK(result.figures["error-types"] == types);
     // Maelstrom tolerates a skipped offset within a send.
-    CHECK((result.verdict == Verdict::valid) ==
+    CHECK((result.verdict() == Verdict::valid) ==
           (errors.empty() || errors.count("int-send-skip") != 0));
     CHECK(result.findings.empty() == errors.empty());
   }

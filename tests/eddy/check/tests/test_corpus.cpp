@@ -163,7 +163,8 @@ void check_case(const LabelledCase& labelled) {
 bool is_valid(const LabelledCase& labelled, const std::string& model) {
   CheckOptions options;
   options.consistency_models = {model};
-  return check(checker_of(labelled.workload), labelled.history, options).verdict == Verdict::valid;
+  return check(checker_of(labelled.workload), labelled.history, options).verdict() ==
+         Verdict::valid;
 }
 
 }  // namespace

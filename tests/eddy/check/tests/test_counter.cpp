@@ -37,21 +37,21 @@ Script adds_of(const std::vector<Json>& deltas) {
 
 TEST_CASE("a final read must return the sum of the acknowledged adds") {
   const CheckResult good = with_final_read(adds_of({2, 3}), 5);
-  CHECK(good.verdict == Verdict::valid);
+  CHECK(good.verdict() == Verdict::valid);
   CHECK(good.figures["final-reads"] == Json::array({5}));
   CHECK(good.figures["acceptable"] == Json::array({Json::array({5, 5})}));
   const CheckResult bad = with_final_read(adds_of({2, 3}), 4);
-  CHECK(bad.verdict == Verdict::invalid);
+  CHECK(bad.verdict() == Verdict::invalid);
   CHECK(bad.figures["errors"][0]["value"] == 4);
   CHECK(bad.count("final-read") == 1);
 }
 
 TEST_CASE("an add of unknown outcome may count or not, and a failed one does not") {
   const Script script = adds_of({5}).invoke(0, "add", 3).info(0).invoke(0, "add", 10).fail(0);
-  CHECK(with_final_read(script, 5).verdict == Verdict::valid);
-  CHECK(with_final_read(script, 8).verdict == Verdict::valid);
-  CHECK(with_final_read(script, 6).verdict == Verdict::invalid);
-  CHECK(with_final_read(script, 15).verdict == Verdict::invalid);
+  CHECK(with_final_read(script, 5).verdict() == Verdict::valid);
+  CHECK(with_final_read(script, 8).verdict() == Verdict::valid);
+  CHECK(with_final_read(script, 6).verdict() == Verdict::invalid);
+  CHECK(with_final_read(script, 15).verdict() == Verdict::invalid);
 }
 
 TEST_CASE("the acceptable sums are those of all subsets of indefinite adds") {
@@ -97,11 +97,11 @@ TEST_CASE("a wrong sum is explained") {
 TEST_CASE("values that Maelstrom's checker cannot add up make the verdict unknown") {
   CHECK(error_of(adds_of({INT64_MAX, 1}), 0) == "sum-overflow");
   CHECK(error_of({}, std::uint64_t{1} << 63) == "sum-overflow");
-  CHECK(with_final_read(adds_of({INT64_MAX - 1}), 0).verdict == Verdict::invalid);
+  CHECK(with_final_read(adds_of({INT64_MAX - 1}), 0).verdict() == Verdict::invalid);
   // Its checker adds them up in their order, and ignores adds that never ended.
   const std::int64_t half = INT64_MAX / 2;
-  CHECK(with_final_read(adds_of({half, half, -half, half}), 2 * half).verdict == Verdict::valid);
-  CHECK(with_final_read(Script().invoke(0, "add", "2"), 0).verdict == Verdict::valid);
+  CHECK(with_final_read(adds_of({half, half, -half, half}), 2 * half).verdict() == Verdict::valid);
+  CHECK(with_final_read(Script().invoke(0, "add", "2"), 0).verdict() == Verdict::valid);
   CHECK(error_of(adds_of({2}), 2.0) == "non-integer-final-read");
   CHECK(error_of(adds_of({"2"}), 0) == "non-integer-delta");
 }
@@ -110,7 +110,7 @@ TEST_CASE("strange reads of a counter are strict-only") {
   Script script = adds_of({2}).invoke(0, "add", 5).fail(0);
   script.read(1, 2).read(1, 0).read(2, 7).read(2, "x").read(0, 0);
   const CheckResult result = with_final_read(script, 2);
-  CHECK(result.verdict == Verdict::valid);
+  CHECK(result.verdict() == Verdict::valid);
   for (const char* kind : {"went-back", "impossible-read", "non-integer-read", "own-add-missing"})
     CHECK(result.count(kind) == 1);
 

@@ -23,10 +23,10 @@ CheckResult check_ids(const std::vector<Json>& ids) {
 }  // namespace
 
 TEST_CASE("an echo must return what was sent, with the same type") {
-  CHECK(check_echo_reply("hi", {{"type", "echo_ok"}, {"echo", "hi"}}).verdict == Verdict::valid);
+  CHECK(check_echo_reply("hi", {{"type", "echo_ok"}, {"echo", "hi"}}).verdict() == Verdict::valid);
   for (const Json& wrong : {Json("5"), Json(5.0), Json(6), Json()}) {
     const CheckResult result = check_echo_reply(5, {{"echo", wrong}});
-    CHECK(result.verdict == Verdict::invalid);
+    CHECK(result.verdict() == Verdict::invalid);
     CHECK(result.figures["error-count"] == 1);
     CHECK(result.count("echo") == 1);
   }
@@ -35,21 +35,21 @@ TEST_CASE("an echo must return what was sent, with the same type") {
 TEST_CASE("a failed echo is an error, and one without a reply is not") {
   const CheckResult result =
       check(checker_of("echo"), Script().invoke(0, "echo", "a").fail(0).history());
-  CHECK(result.verdict == Verdict::invalid);
+  CHECK(result.verdict() == Verdict::invalid);
   CHECK(contains(first_finding(result), "process 0 sent \"a\" and got an error."));
-  CHECK(check(checker_of("echo"), Script().invoke(0, "echo", "a").info(0).history()).verdict ==
+  CHECK(check(checker_of("echo"), Script().invoke(0, "echo", "a").info(0).history()).verdict() ==
         Verdict::valid);
-  CHECK(check(checker_of("echo"), Script().invoke(0, "echo", "a").history()).verdict ==
+  CHECK(check(checker_of("echo"), Script().invoke(0, "echo", "a").history()).verdict() ==
         Verdict::valid);
 }
 
 TEST_CASE("ids must be unique") {
   const CheckResult good = check_ids({"b", "a", "c"});
-  CHECK(good.verdict == Verdict::valid);
+  CHECK(good.verdict() == Verdict::valid);
   CHECK(good.figures["acknowledged-count"] == 3);
   CHECK(good.figures["range"] == Json({"a", "c"}));
   const CheckResult bad = check_ids({"a", "b", "a", "a"});
-  CHECK(bad.verdict == Verdict::invalid);
+  CHECK(bad.verdict() == Verdict::invalid);
   CHECK(bad.figures["duplicated"] == Json::array({Json::array({"a", 3})}));
   CHECK(bad.count("duplicated") == 1);
 }
@@ -57,14 +57,14 @@ TEST_CASE("ids must be unique") {
 TEST_CASE("integers of 128 bits are compared exactly") {
   const Json a = parse_exactly("340282366920938463463374607431768211455");
   const Json b = parse_exactly("340282366920938463463374607431768211454");
-  CHECK(check_ids({a, b}).verdict == Verdict::valid);
+  CHECK(check_ids({a, b}).verdict() == Verdict::valid);
   CHECK(json_text(check_ids({a, b, a}).figures["duplicated"]) ==
         "[[340282366920938463463374607431768211455,2]]");
 }
 
 TEST_CASE("ids of different types have no range, so the verdict is unknown") {
   const CheckResult result = check_ids({1, "a", "a"});
-  CHECK(result.verdict == Verdict::unknown);
+  CHECK(result.verdict() == Verdict::unknown);
   CHECK(result.figures["error"] == "not-comparable");
   CHECK(result.count("duplicated") == 1);
 }

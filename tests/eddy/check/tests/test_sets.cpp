@@ -21,7 +21,7 @@ const Json no_values = Json::array();
 
 TEST_CASE("an element in the latest read is stable") {
   const CheckResult result = check_set(one_add().read(1, {7}));
-  CHECK(result.verdict == Verdict::valid);
+  CHECK(result.verdict() == Verdict::valid);
   CHECK(result.figures["attempt-count"] == 1);
   CHECK(result.figures["stable-count"] == 1);
   CHECK(result.figures["stable-latencies"]["1"] == 0);
@@ -30,7 +30,7 @@ TEST_CASE("an element in the latest read is stable") {
 
 TEST_CASE("a known element that is missing from the latest read is lost") {
   const CheckResult result = check_set(one_add().read(1, {7}).read(1, no_values));
-  CHECK(result.verdict == Verdict::invalid);
+  CHECK(result.verdict() == Verdict::invalid);
   CHECK(result.figures["lost"] == Json::array({7}));
   CHECK(result.count("lost") == 1);
   // A read makes an element known, too.
@@ -52,22 +52,22 @@ TEST_CASE("a lost element is explained") {
 
 TEST_CASE("the latest of two reads is the one that began later") {
   Script script = one_add().invoke(1, "read").invoke(2, "read").ok(2, no_values).ok(1, {7});
-  CHECK(check_set(script).verdict == Verdict::invalid);
+  CHECK(check_set(script).verdict() == Verdict::invalid);
 }
 
 TEST_CASE("a read that began before the add may miss the element") {
   Script script = Script().invoke(1, "read").invoke(0, "add", 7).ok(0).ok(1, no_values);
-  CHECK(check_set(script).verdict == Verdict::unknown);
+  CHECK(check_set(script).verdict() == Verdict::unknown);
 }
 
 TEST_CASE("a set without stable elements is unknown") {
-  CHECK(check_set({}).verdict == Verdict::unknown);
-  CHECK(check_set(one_add()).verdict == Verdict::unknown);
+  CHECK(check_set({}).verdict() == Verdict::unknown);
+  CHECK(check_set(one_add()).verdict() == Verdict::unknown);
 }
 
 TEST_CASE("an element is stale until the last read that misses it") {
   const CheckResult result = check_set(one_add().wait_ms(29).read(1, no_values).read(1, {7}));
-  CHECK(result.verdict == Verdict::valid);
+  CHECK(result.verdict() == Verdict::valid);
   CHECK(result.figures["stale"] == Json::array({7}));
   CHECK(result.figures["stable-latencies"]["1"] == 30);
   CHECK(result.figures["worst-stale"][0]["stable-latency"] == 30);
@@ -76,7 +76,7 @@ TEST_CASE("an element is stale until the last read that misses it") {
 TEST_CASE("strange reads of a set are strict-only") {
   const CheckResult result =
       check_set(one_add().invoke(2, "add", 8).fail(2).read(1, {7, 7, 8, 99}));
-  CHECK(result.verdict == Verdict::valid);
+  CHECK(result.verdict() == Verdict::valid);
   for (const char* kind : {"repeated", "failed-but-read"}) CHECK(result.count(kind) == 1);
   CHECK(strict_only_kinds(result).size() == 3);  // and a value that nobody added
   CHECK(check_set(one_add().read(1, nullptr).read(1, {7})).count("null-list") == 1);

@@ -61,12 +61,12 @@ TEST_CASE("each consistency model forbids its anomalies and no others") {
   for (const Anomaly& anomaly : anomalies) {
     CAPTURE(anomaly.name);
     const CheckResult result = check_script(anomaly.history, anomaly.forbidden_by);
-    CHECK(result.verdict == Verdict::invalid);
+    CHECK(result.verdict() == Verdict::invalid);
     CHECK(result.figures["anomaly-types"] == Json::array({anomaly.name}));
     if (anomaly.allowed_by != nullptr)
-      CHECK(check_script(anomaly.history, anomaly.allowed_by).verdict == Verdict::valid);
+      CHECK(check_script(anomaly.history, anomaly.allowed_by).verdict() == Verdict::valid);
     else
-      CHECK(check_script(anomaly.history, "read-uncommitted").verdict == Verdict::invalid);
+      CHECK(check_script(anomaly.history, "read-uncommitted").verdict() == Verdict::invalid);
   }
 }
 
@@ -77,13 +77,13 @@ TEST_CASE("a serial history satisfies every model") {
     0 txn r x 1, r y 1, w x 2
     1 txn w x 3, r x 3)";
   for (const std::string& model : consistency_model_names())
-    CHECK(check_script(serial, model).verdict == Verdict::valid);
+    CHECK(check_script(serial, model).verdict() == Verdict::valid);
 }
 
 TEST_CASE("all requested models must hold") {
   const History history = txn_history("0 txn w x 1 \n 0 txn r x");
   const auto valid = [&](const std::vector<std::string>& models) {
-    return check(checker_of("txn-rw-register"), history, {models}).verdict == Verdict::valid;
+    return check(checker_of("txn-rw-register"), history, {models}).verdict() == Verdict::valid;
   };
   CHECK(valid({"serializable", "strong-session-read-committed"}));
   CHECK_FALSE(valid({"serializable", "strong-session-serializable"}));

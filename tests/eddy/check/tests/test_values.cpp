@@ -56,7 +56,7 @@ TEST_CASE("all findings are counted, and the first ones listed") {
   op.index = 7;
   op.node = "n0";
   result.add_strict_only("a", "other than " + client_of(op));
-  CHECK(result.verdict == Verdict::invalid);
+  CHECK(result.verdict() == Verdict::invalid);
   CHECK(result.count("b") == 11);
   CHECK(result.kinds() == std::vector<std::string>{"b"});
   const Json explanations = to_json(result)["explanations"];
@@ -73,8 +73,8 @@ TEST_CASE("if Maelstrom's checker gives up, what was found before is strict-only
   CheckResult result;
   result.add("b", "b");
   result.set_unknown("a", "a");
-  CHECK(result.verdict == Verdict::unknown);
+  CHECK(result.verdict() == Verdict::unknown);
   CHECK(result.kinds() == std::vector<std::string>{"a"});
-  CHECK(result.findings.at("b")[0].strict_only);
+  CHECK(result.findings.at("b")[0].is_strict_only());
   CHECK(to_json(result)["error"] == "a");
 }

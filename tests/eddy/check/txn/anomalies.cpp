@@ -318,13 +318,12 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order, Txn
   if (!has_edges) {
     // Maelstrom's verdict is then invalid for registers, and unknown for lists unless there is an
     // anomaly.
-    const bool is_unknown = history.has_lists && result.verdict == Verdict::valid;
-    result.add("empty-transaction-graph",
+    result.add(finding_kind::empty_graph,
                std::string("no transaction depends on another one, so there is nothing to check.") +
-                   (history.has_lists ? "" : " Maelstrom calls such a history invalid."));
-    if (is_unknown) result.verdict = Verdict::unknown;
+                   (history.has_lists ? "" : " Maelstrom calls such a history invalid."),
+               Json::object(), history.has_lists ? Severity::unknown : Severity::invalid);
   }
-  if (result.verdict != Verdict::valid) result.figures["anomaly-types"] = result.kinds();
+  if (result.verdict() != Verdict::valid) result.figures["anomaly-types"] = result.kinds();
   return result;
 }
 

@@ -99,7 +99,7 @@ void find_unwritten_reads(const TxnHistory& history, CheckResult& result) {
       if (is_write || is_null) continue;
       const std::set<const Txn*>& by = writers[version];
       if (by.empty()) {
-        result.add_strict_only("garbage-read",
+        result.add_strict_only(finding_kind::garbage_read,
                                Sentence("{}, which no transaction is known to have written.",
                                         read_sentence(history, txn, version)),
                                values_of(history, version));

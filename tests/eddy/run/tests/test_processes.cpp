@@ -29,7 +29,7 @@ TEST_CASE("good processes pass, and bad ones fail") {
   CHECK(good.results.passed());
   CHECK(good.results.stats.at("echo").ok > 50);
   CHECK(good.traffic.servers.sent == 0);
-  CHECK(run_trial(process_options("unique-ids")).results.workload.verdict == Verdict::invalid);
+  CHECK(run_trial(process_options("unique-ids")).results.workload.verdict() == Verdict::invalid);
 }
 
 TEST_CASE("a process that breaks the rules ends the test with the reason") {
@@ -60,7 +60,7 @@ TEST_CASE("processes are paused, killed and started again") {
     options.concurrency = "100n";  // a client of a dead node waits for longer than the test lasts
     const Results results = run_trial(options).results;
     CAPTURE(fault, summary(results));
-    CHECK(results.workload.verdict == Verdict::valid);
+    CHECK(results.workload.verdict() == Verdict::valid);
     CHECK(results.stats.at("echo").ok > 10);
     if (std::string(fault) == "kill") CHECK(results.stats.at("echo").info > 0);
   }

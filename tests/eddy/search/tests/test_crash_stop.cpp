@@ -102,6 +102,6 @@ TEST_CASE("a program that declares nothing is tested as durable, also as a real 
   options.time_limit_s = 0.3;
   CHECK(tested_tolerance(options) == glomers::CrashTolerance::durable);
   const Trial trial = run_trial(options);
-  CHECK(trial.results.workload.verdict == Verdict::valid);
+  CHECK(trial.results.workload.verdict() == Verdict::valid);
   CHECK_FALSE(fault_spans(trial.history).at(0).has_ended());
 }

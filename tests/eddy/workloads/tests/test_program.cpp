@@ -124,10 +124,10 @@ TEST_CASE("a program that prints no requests is refused, with the reason") {
 
 TEST_CASE("the lines that a program prints about a history are mistakes") {
   const History history = Script().read(0, 5).read(1, 6).history();
-  CHECK(check(Program("cat > /dev/null").checker(), history).verdict == Verdict::valid);
+  CHECK(check(Program("cat > /dev/null").checker(), history).verdict() == Verdict::valid);
   const CheckResult wrong =
       check(Program("echo 'other: #3 read 6, not 5 as #1. See #77'").checker(), history);
-  CHECK(wrong.verdict == Verdict::invalid);
+  CHECK(wrong.verdict() == Verdict::invalid);
   REQUIRE(wrong.count("other") == 1);
   const Finding& found = wrong.findings.at("other")[0];
   CHECK(found.operations == std::vector<std::int64_t>{3, 1});
@@ -142,14 +142,14 @@ TEST_CASE("a program's request may be called txn") {
 
 TEST_CASE("if the check fails, the verdict is unknown") {
   const CheckResult result = check(Program("echo oh dear >&2; exit 1").checker(), {});
-  CHECK(result.verdict == Verdict::unknown);
+  CHECK(result.verdict() == Verdict::unknown);
   CHECK(contains(first_finding(result), "check` exited with status 1 instead of 0:\noh dear"));
 }
 
 TEST_CASE("whatever a checker prints is shown") {
   const auto shown = [](const std::string& script, Verdict verdict) {
     const CheckResult result = check(Program(script).checker(), {});
-    CHECK(result.verdict == verdict);
+    CHECK(result.verdict() == verdict);
     return first_finding(result);
   };
   CHECK(contains(shown("echo lost: 7 is gone; exit 1", Verdict::unknown), "lost: 7 is gone"));
@@ -158,20 +158,20 @@ TEST_CASE("whatever a checker prints is shown") {
 }
 
 TEST_CASE("blank lines are not mistakes, and do not hide any") {
-  CHECK(check(Program("echo; echo ' '").checker(), {}).verdict == Verdict::valid);
+  CHECK(check(Program("echo; echo ' '").checker(), {}).verdict() == Verdict::valid);
   CHECK(check(Program("yes '' | head -n 50000; echo lost: 7").checker(), {}).count("lost") == 1);
 }
 
 TEST_CASE("a checker's failure counts even if eddy's parent ignores SIGCHLD") {
   std::signal(SIGCHLD, SIG_IGN);
-  CHECK(check(Program("exit 1").checker(), {}).verdict == Verdict::unknown);
+  CHECK(check(Program("exit 1").checker(), {}).verdict() == Verdict::unknown);
 }
 
 TEST_CASE("the children of a workload neither delay eddy nor outlive the workload") {
   // The child inherits this pipe, which therefore ends when the child does.
   int ends[2];
   REQUIRE(pipe(ends) == 0);
-  CHECK(check(Program("sleep 1000 &").checker(), {}).verdict == Verdict::valid);
+  CHECK(check(Program("sleep 1000 &").checker(), {}).verdict() == Verdict::valid);
   CHECK(error_of("sleep 1000 >&- & echo '{\"type\": \"read\"}'") == "");
   close(ends[1]);
   pollfd end = {ends[0], POLLIN, 0};
