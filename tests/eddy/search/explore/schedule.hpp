@@ -34,8 +34,8 @@ ClientScript drawn_script(const TestOptions& options, std::size_t count);
 ClientScript example_script(const TestOptions& options);
 
 /// Parses operations such as "n0 broadcast 1; wait 5000; n1 read": a node, an operation and its
-/// value as JSON. A node's clients take turns. Throws std::invalid_argument, with an
-/// example for the workload.
+/// value as JSON. A node's clients take turns, unless one is named: "n0/1" is the second client of
+/// n0. Throws std::invalid_argument, with an example for the workload.
 ClientScript parse_script(const TestOptions& options, const std::string& text);
 std::string to_string(const TestOptions& options, const ClientScript& script);
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <sstream>
 
@@ -123,17 +122,39 @@ void check_script(const TestOptions& options, const ClientScript& script) {
   }
 }
 
-ScriptedOperation parse_operation(const std::vector<std::string>& nodes, const std::string& text) {
+/// Returns the client of the node that runs an operation after `earlier` unless the script names
+/// one: a node's clients take turns.
+std::size_t default_client(const TestOptions& options, const ClientScript& earlier,
+                           std::size_t node) {
+  const auto nodes = static_cast<std::size_t>(options.node_count);
+  const auto clients = std::max(1, worker_count(options) / options.node_count);
+  const auto is_on_node = [&](const auto& operation) { return operation.thread % nodes == node; };
+  return static_cast<std::size_t>(std::ranges::count_if(earlier, is_on_node) % clients);
+}
+
+ScriptedOperation parse_operation(const TestOptions& options, const ClientScript& earlier,
+                                  const std::string& text) {
   std::istringstream words(text);
-  std::string node;
+  std::string target;  // "n0", or "n0/1" for its second client
   std::string value;
   ScriptedOperation operation{};
-  words >> node >> operation.invocation.f;
+  words >> target >> operation.invocation.f;
   std::getline(words, value);
-  const auto position = std::find(nodes.begin(), nodes.end(), node);
-  require(position != nodes.end() && !operation.invocation.f.empty(),
+
+  const Words nodes = node_ids(options);
+  const std::size_t slash = target.find('/');
+  const auto node =
+      static_cast<std::size_t>(std::ranges::find(nodes, target.substr(0, slash)) - nodes.begin());
+  std::size_t client = default_client(options, earlier, node);
+  std::istringstream number(target.substr(slash + 1));
+  const bool is_client = slash == std::string::npos || (number >> client && number.eof());
+  require(node < nodes.size() && is_client && !operation.invocation.f.empty(),
           fmt::format("--script: '{}' is not a node and an operation", text));
-  operation.thread = static_cast<std::size_t>(position - nodes.begin());
+  const auto threads = static_cast<std::size_t>(worker_count(options));
+  operation.thread = node + client * nodes.size();
+  require(client < threads && operation.thread < threads,
+          fmt::format("--script: {} has no client; use a higher --concurrency", target));
+
   try {
     if (!trimmed(value).empty()) operation.invocation.value = parse_exactly(trimmed(value));
   } catch (const std::exception&) {
@@ -143,10 +164,6 @@ ScriptedOperation parse_operation(const std::vector<std::string>& nodes, const s
 }
 
 ClientScript parse_operations(const TestOptions& options, const std::string& text) {
-  const auto nodes = node_ids(options);
-  const auto threads = static_cast<std::size_t>(worker_count(options));
-  const std::size_t clients = threads / nodes.size();  // of each node
-  std::map<std::size_t, std::size_t> operations;       // so far, by node
   ClientScript script;
   Time wait{0};
   for (const std::string& line : split(text, ';')) {
@@ -155,15 +172,11 @@ ClientScript parse_operations(const TestOptions& options, const std::string& tex
     std::string word;
     std::int64_t ms = 0;
     if (words >> word >> ms && word == "wait" && ms >= 0 && (words >> std::ws).eof()) {
-      wait = std::chrono::milliseconds(ms);
+      wait += std::chrono::milliseconds(ms);
       continue;
     }
-    script.push_back(parse_operation(nodes, trimmed(line)));
+    script.push_back(parse_operation(options, script, trimmed(line)));
     script.back().wait = std::exchange(wait, Time(0));
-    std::size_t& thread = script.back().thread;  // that of the node's first client
-    require(thread < threads,
-            fmt::format("--script: {} has no client; use a higher --concurrency", nodes[thread]));
-    if (clients > 1) thread += operations[thread]++ % clients * nodes.size();
   }
   require(!script.empty(), "--script: the script has no operations");
   if (!workload_kind(options.workload).checker.is_custom) check_script(options, script);
@@ -215,10 +228,15 @@ ClientScript parse_script(const TestOptions& options, const std::string& text) {
 std::string to_string(const TestOptions& options, const ClientScript& script) {
   const auto nodes = node_ids(options);
   std::string text;
+  ClientScript earlier;
   for (const auto& [thread, invocation, wait] : script) {
     if (!text.empty()) text += "; ";
     if (wait > Time(0)) text += fmt::format("wait {}; ", wait / 1ms);
-    text += nodes[thread % nodes.size()] + ' ' + invocation.f;
+    const std::size_t node = thread % nodes.size(), client = thread / nodes.size();
+    text += nodes[node];
+    if (client != default_client(options, earlier, node)) text += fmt::format("/{}", client);
+    earlier.push_back({thread, invocation});
+    text += ' ' + invocation.f;
     if (!invocation.value.is_null()) text += ' ' + json_text(invocation.value);
   }
   return text;

@@ -208,9 +208,23 @@ TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
     options.concurrency = "2n";
     for (const ClientScript& script : {drawn_script(options, 30), example_script(options)}) {
       const std::string text = to_string(options, script);
-      CHECK(to_string(options, parse_script(options, text)) == text);
+      const ClientScript parsed = parse_script(options, text);
+      CHECK(to_string(options, parsed) == text);
+      REQUIRE(parsed.size() == script.size());
+      for (std::size_t i = 0; i < script.size(); ++i) CHECK(parsed[i].thread == script[i].thread);
     }
   }
+}
+
+TEST_CASE("a script names a client whose turn it is not, and adds up consecutive waits") {
+  TestOptions options = tiny("echo", "n0 echo 1", 2, {}).options;
+  options.concurrency = "3";
+  const std::string text = to_string(options, drawn_script(options, 3));
+  CHECK(contains(text, "; n0/1 echo"));
+  CHECK(parse_script(options, text).at(2).thread == 2);
+  for (const char* wrong : {"n1/1 echo 1", "n0/ echo 1", "n0/x echo 1", "n0/-1 echo 1"})
+    CHECK_THROWS_AS(parse_script(options, wrong), std::invalid_argument);
+  CHECK(parse_script(options, "wait 100; wait 200; n0 echo 1").at(0).wait == 300ms);
 }
 
 TEST_CASE("each naive node fails with the script of every seed") {
