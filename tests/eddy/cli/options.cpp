@@ -103,8 +103,6 @@ void check_given(TestOptions& options, const std::set<std::string>& given) {
   for (const char* name : {"max-txn-length", "consistency-models"})
     remark(name, has_transactions, in_workload);
   remark("nemesis-interval", !options.faults.empty(), "without --nemesis");
-  remark("crash-tolerance", !faults_with(FaultKind::kills, options.faults).empty(),
-         "without a fault that kills nodes");
   remark("latency-dist", options.latency_ms > 0, "without --latency");
   for (const char* name : {"nodes", "node", "nodes-file"})
     remark(name, !given.contains("node-count"), "with --node-count, as in Maelstrom");

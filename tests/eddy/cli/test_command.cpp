@@ -258,6 +258,7 @@ int test_command(const Arguments& line) {
 int fuzz_command(const Arguments& line) {
   FuzzOptions tests;
   TestOptions& test = tests.base;
+  test.workload = "";  // required
   test.faults = {"default"};
   test.consistency_models.clear();
   RunOptions options;
@@ -283,6 +284,7 @@ int fuzz_command(const Arguments& line) {
       {"node-count", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
   const auto given = line.parse(concatenated({shared, own, options.flags()}));
 
+  require(given.contains("workload"), "--workload is missing");
   if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000'000;
   if (given.contains("seeds") && !given.contains("time")) limits.time_s = 0;
   if (!given.contains("seeds")) limits.seeds = UINT32_MAX;

@@ -140,6 +140,8 @@ TEST_CASE("options of Maelstrom that have no effect get a note, and leave the ve
   CHECK(eddy.run(simulated + "-w echo --topology line --nemesis-interval 3") == 0);
   CHECK(contains(eddy.output(), "--topology does nothing"));
   CHECK(contains(eddy.output(), "--nemesis-interval does nothing"));
+  eddy.run(simulated + "-w echo --crash-tolerance durable");  // adds a check even without faults
+  CHECK_FALSE(contains(eddy.output(), "does nothing"));
   CHECK(eddy.run(simulated +
                  "-w broadcast --topology line --nemesis partition --nemesis-interval 3") == 0);
   CHECK_FALSE(contains(eddy.output(), "does nothing"));

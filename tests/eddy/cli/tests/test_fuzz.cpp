@@ -41,6 +41,8 @@ TEST_CASE("fuzz uses only the listed faults, and passes arguments on to the node
   CommandLine eddy;
   const std::string fuzz =
       "fuzz --seed 1 --seeds 5 --no-shrink --node-count 1 --bin " EDDY_BROKEN_NODE;
+  CHECK(eddy.run(fuzz) == 254);
+  CHECK(contains(eddy.output(), "--workload is missing"));
   CHECK(eddy.run(fuzz + " -w lin-kv") == 0);
   CHECK(eddy.run(fuzz + " -w lin-kv -- --bug blind-cas") == 1);
   CHECK(eddy.run(fuzz + " -w unique-ids --nemesis default,kill") == 1);
