@@ -51,7 +51,14 @@ struct Part {
   fs::path program;  ///< empty if the options contain --bin, or if no program was found
   Json row;          ///< its results, as write_table() takes them
 
-  bool can_run() const { return !program.empty() || contains(options, "--bin"); }
+  /// Whether the options contain this flag. The node's arguments do not count.
+  bool has_flag(const std::string& flag) const {
+    std::istringstream words(options);
+    for (std::string word; words >> word && word != "--";)
+      if (word.substr(0, word.find('=')) == flag) return true;
+    return false;
+  }
+  bool can_run() const { return !program.empty() || has_flag("--bin"); }
   bool uses_our_solution() const { return program.parent_path() == solutions_directory(); }
   /// The names that select this part, the most specific first: 6b-partition, 6b, 6, the workload.
   Words names() const {
@@ -80,14 +87,14 @@ Part parse_part(const std::string& line) {
   require(!part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
           "a part's name may contain only letters, digits, '_', '-' and '.': " + line);
   require(is_well_formed, "expected 'name | -w workload ... | figure<limit': " + line);
-  require(!contains(part.options, "--seeds"), "a part cannot use --seeds: " + line);
+  require(!part.has_flag("--seeds"), "a part cannot use --seeds: " + line);
   row_of(Json::object(), part.limits);  // throws if a figure does not exist
   return part;
 }
 
 /// Returns the program that --program assigns to the part, or else the best match in --bin-dir.
 fs::path program_of(const Part& part, const SuiteOptions& options) {
-  if (contains(part.options, "--bin")) return {};
+  if (part.has_flag("--bin")) return {};
   for (const std::string& name : part.names()) {
     for (const std::string& word : options.programs) {
       if (!word.starts_with(name + '=')) continue;
@@ -108,7 +115,7 @@ void prepare_part(const SuiteOptions& options, Part& part) {
   const auto end = std::min(part.options.find(" -- "), part.options.size());
   // The node arguments in the built-in table are only for this project's solutions.
   if (options.table.empty() && !part.uses_our_solution()) part.options.resize(end);
-  if (options.quick && contains(part.options, "--nemesis"))
+  if (options.quick && part.has_flag("--nemesis"))
     part.options.insert(end, " --nemesis-interval 1");
   if (options.quick) part.options.insert(end, " --time-limit 5");  // the last value wins
   part.row = {{"name", part.name},       {"title", part.title},
@@ -229,7 +236,7 @@ void run_parts(std::vector<Part>& parts, const SuiteOptions& options, const fs::
       Json row =
           result.error.empty() ? result.value : Json{{"verdict", "failed"}, {"why", result.error}};
       if (number >= first_runs) {
-        row["why"] = "(second run: the machine was busy in the first) " + row.value("why", "");
+        row["why"] = "(rerun because the machine was busy) " + row.value("why", "");
       } else if (row.value("may-repeat", false)) {
         rounds.push_back({round[job]});
         return true;

@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <cctype>
 #include <optional>
 #include <set>
@@ -13,30 +12,36 @@
 namespace eddy {
 namespace {
 
+/// The words that programs for a challenge have in their names. Each matches the beginning of a
+/// word, or a whole word if it ends in a dash.
 struct ChallengeNames {
-  const char* number;
-  const char* workload;
-  Words words;  ///< a word of the program's name begins with one of these
-  std::vector<std::pair<std::string, const char*>> parts = {};  ///< words that stand for letters
+  std::string number;
+  std::string workload;
+  Words words;
+  std::vector<std::pair<std::string, std::string>> parts = {};  ///< words that stand for letters
 };
 
 const std::vector<ChallengeNames> challenge_names = {
     {"1", "echo", {"echo"}},
-    {"2", "unique-ids", {"unique", "uid", "uuid", "guid", "id"}},
+    {"2", "unique-ids", {"unique", "uid", "uuid", "guid", "id-", "ids-"}},
     {"3",
      "broadcast",
      {"broadcast"},
-     {{"single", "a"}, {"multi", "b"}, {"fault", "c"}, {"efficient", "de"}}},
+     {{"efficient", "de"}, {"fault", "c"}, {"multi", "b"}, {"single", "a"}}},
     {"4", "g-counter", {"counter", "gcounter", "grow"}},
-    {"5", "kafka", {"kafka", "log"}, {{"single", "a"}, {"multi", "b"}, {"efficient", "c"}}},
+    {"5",
+     "kafka",
+     {"kafka", "log-", "logs-"},
+     {{"efficient", "c"}, {"multi", "b"}, {"single", "a"}}},
     {"6",
      "txn-rw-register",
      {"txn", "transaction", "totally"},
-     {{"single", "a"}, {"uncommitted", "b"}, {"committed", "c"}}}};
+     {{"committed", "c"}, {"uncommitted", "b"}, {"single", "a"}}}};
 
-/// Splits a name into lower-case words and numbers: "03c_faultTolerant" is 3, c, fault, tolerant.
-Words words_of_name(const std::string& name) {
-  Words words;
+/// Puts dashes around the words and numbers of a name: "03c_faultTolerant" is
+/// "-3-c-fault-tolerant-".
+std::string normalize_name(const std::string& name) {
+  std::string text;
   unsigned char last = 0;
   for (const unsigned char c : name) {
     const bool continues = std::isdigit(c)   ? std::isdigit(last)
@@ -44,58 +49,50 @@ Words words_of_name(const std::string& name) {
                                              : std::isalpha(last);
     last = c;
     if (!std::isalnum(c)) continue;
-    if (!continues) words.emplace_back();
-    if (words.back() == "0") words.back().clear();
-    words.back() += static_cast<char>(std::tolower(c));
+    if (!continues) text += '-';
+    if (text.ends_with("-0")) text.pop_back();
+    text += static_cast<char>(std::tolower(c));
   }
-  return words;
+  return text + '-';
 }
 
-bool has_word_starting_with(const Words& words, const std::string& prefix) {
-  return std::ranges::any_of(words, [&](const auto& word) { return word.starts_with(prefix); });
-}
-
-/// The challenge that the name is about; null if there is none. Words count more than numbers, as
-/// some authors number their programs from 1 to 14.
-const ChallengeNames* challenge_of(const Words& words) {
-  for (const std::string& word : words)
-    for (const ChallengeNames& challenge : challenge_names)
-      for (const std::string& known : challenge.words)
-        if (word == known || word == known + 's' || (known.size() > 3 && word.starts_with(known)))
-          return &challenge;
-  for (const std::string& word : words)
-    for (const ChallengeNames& challenge : challenge_names)
-      if (word == challenge.number) return &challenge;
+/// Returns the challenge that a normalized name is about, or null. Words count more than numbers,
+/// because some authors number their programs from 1 to 14.
+const ChallengeNames* find_challenge(const std::string& name) {
+  for (const ChallengeNames& challenge : challenge_names)
+    for (const std::string& word : challenge.words)
+      if (contains(name, '-' + word)) return &challenge;
+  for (const ChallengeNames& challenge : challenge_names)
+    if (contains(name, '-' + challenge.number + '-')) return &challenge;
   return nullptr;
 }
 
-/// The letters of the parts that the name mentions: "de" for "broadcast-3d-3e".
-std::string letters_of(const Words& words, const ChallengeNames& challenge) {
+/// Returns the letters of the parts that a normalized name mentions: "de" for "-3-d-3-e-".
+std::string part_letters(const std::string& name, const ChallengeNames& challenge) {
   std::string letters;
-  for (const std::string& word : words)
-    if (word.find_first_not_of("abcde") == std::string::npos) letters += word;
-  if (!letters.empty()) return letters;
-  for (const auto& [word, its_letters] : challenge.parts)  // the most advanced one counts
-    if (has_word_starting_with(words, word)) letters = its_letters;
+  for (char letter = 'a'; letter <= 'e'; ++letter)
+    if (contains(name, '-' + challenge.number + '-' + letter + '-')) letters += letter;
+  for (const auto& [word, its_letters] : challenge.parts)
+    if (letters.empty() && contains(name, '-' + word)) letters = its_letters;
   return letters;
 }
 
-/// How well a program's name fits a part, from 0 for the best; none if it does not fit.
-std::optional<int> rank_of_name(const std::string& name, const std::string& part,
-                                const std::string& workload) {
-  const Words words = words_of_name(name);
-  const std::string text = joined(words, "-");
+/// Returns how well a normalized name fits a part, from 0 for the best, or nothing if it does not.
+std::optional<int> rank_name(const std::string& name, const std::string& part,
+                             const std::string& workload) {
   for (const std::string& other : workload_names())
-    if (other != workload && contains('-' + text + '-', '-' + other + '-')) return std::nullopt;
-  const int general_rank = text == workload ? 1 : 2;
-  const ChallengeNames* const challenge = challenge_of(words);
+    if (other != workload && contains(name, '-' + other + '-')) return std::nullopt;
+  const int general_rank = name == '-' + workload + '-' ? 1 : 2;
+  const ChallengeNames* const challenge = find_challenge(name);
   if (!challenge || challenge->workload != workload)
-    return contains(text, workload) ? std::optional(general_rank) : std::nullopt;
+    return contains(name, workload) ? std::optional(general_rank) : std::nullopt;
 
-  const std::string letters = letters_of(words, *challenge);
-  if (letters.empty()) return general_rank;
   // A part of the user's own table, such as "slow-network", gets the program for the last part.
-  if (part.size() < 2 || !part.starts_with(challenge->number)) return 3 + 'e' - letters.back();
+  const bool has_letter = part.size() >= 2 && part.starts_with(challenge->number);
+  const std::string letters = part_letters(name, *challenge);
+  if (!has_letter) return letters.empty() ? general_rank : 3 + 'e' - letters.back();
+  // A letter without a number rules out no part: `broadcast_c` may be written in C.
+  if (letters.empty()) return name.ends_with(std::string{'-', part[1], '-'}) ? 0 : general_rank;
   if (contains(letters, part.substr(1, 1))) return 0;
   return letters[0] > part[1] ? std::optional(2 + letters[0] - part[1]) : std::nullopt;
 }
@@ -111,8 +108,8 @@ std::filesystem::path find_program(const std::filesystem::path& directory, const
       continue;
     // In "3.broadcast", what follows the dot is no extension.
     const bool has_extension = file.extension().string().size() <= 4;
-    if (const auto rank =
-            rank_of_name(has_extension ? file.stem() : file.filename(), part, workload))
+    const std::string name = normalize_name(has_extension ? file.stem() : file.filename());
+    if (const auto rank = rank_name(name, part, workload))
       found.emplace(*rank, std::filesystem::absolute(file));
   }
   return found.empty() ? std::filesystem::path() : found.begin()->second;

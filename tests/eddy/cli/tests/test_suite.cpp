@@ -118,6 +118,16 @@ TEST_CASE("a program's name says which parts it is for") {
   CHECK(program(numbers, "4", "g-counter") == "challenge-4");
   CHECK(program(numbers, "5a", "kafka") == "");
   CHECK(program({"broadcast", "efficient-broadcast"}, "3e", "broadcast") == "efficient-broadcast");
+  CHECK(program({"broadcast", "broadcast_bad"}, "3a", "broadcast") == "broadcast");
+  CHECK(program({"broadcast_c"}, "3e", "broadcast") == "broadcast_c");
+  CHECK(program({"broadcast-a", "broadcast-b"}, "3b", "broadcast") == "broadcast-b");
+}
+
+TEST_CASE("a suite does not mistake the node's arguments for its own options") {
+  SuiteRunner eddy;
+  eddy.write("programs/echo", "#!/bin/sh\n");
+  eddy.write("table", "mine | -w echo --node-count 1 -- --binary --seeds-file x\n");
+  CHECK(eddy.rows("table --bin-dir programs", 255)[0]["program"] == "echo");
 }
 
 TEST_CASE("the user may name a part's program, and a part without one is not run") {
