@@ -94,14 +94,13 @@ void check_given(TestOptions& options, const std::set<std::string>& given) {
     if (given.contains(name) && !has_effect)
       options.remarks.push_back(fmt::format("--{} does nothing {}", name, why));
   };
-  const std::string& workload = options.workload;
+  const WorkloadKind& kind = workload_kind(options.workload);
   const std::string in_workload = "in the workload " + workload_name(options);
-  const bool has_transactions = workload_kind(workload).has_transactions;
-  remark("topology", workload == "broadcast", in_workload);
+  remark("topology", kind.has_topology, in_workload);
   for (const char* name : {"key-count", "max-writes-per-key"})
-    remark(name, has_transactions || workload == "kafka", in_workload);
+    remark(name, kind.has_keys, in_workload);
   for (const char* name : {"max-txn-length", "consistency-models"})
-    remark(name, has_transactions, in_workload);
+    remark(name, kind.has_transactions, in_workload);
   remark("nemesis-interval", !options.faults.empty(), "without --nemesis");
   remark("latency-dist", options.latency_ms > 0, "without --latency");
   for (const char* name : {"nodes", "node", "nodes-file"})

@@ -144,12 +144,11 @@ Words expand_faults(const Words& given) {
   return faults;
 }
 
-/// Returns the model that the node declares. Failing that, registers get the model that the Gossip
-/// Glomers require, and lists get Maelstrom's default.
+/// Returns the model that the node declares, or else the workload's default.
 Words default_fuzz_models(const TestOptions& test) {
   const auto declared = declared_guarantees(test);
   if (declared && !declared->consistency_model.empty()) return {declared->consistency_model};
-  return {test.workload == "txn-rw-register" ? "read-committed" : "strict-serializable"};
+  return {workload_kind(test.workload).default_model};
 }
 
 void print_coverage(const Coverage& coverage) {

@@ -29,11 +29,10 @@ Words draw_fuzz_faults(const Words& allowed, Random& random) {
 }
 
 void draw_fuzz_workload(TestOptions& test, Random& random) {
-  const bool has_transactions = workload_kind(test.workload).has_transactions;
-  if (test.workload == "broadcast")
-    test.topology = one_of({"grid", "line", "tree", "total"}, random);
-  if (has_transactions || test.workload == "kafka") test.key_count = one_of({1, 3, 10}, random);
-  if (has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
+  const WorkloadKind& kind = workload_kind(test.workload);
+  if (kind.has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
+  if (kind.has_keys) test.key_count = one_of({1, 3, 10}, random);
+  if (kind.has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
 }
 
 }  // namespace

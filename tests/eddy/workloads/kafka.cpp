@@ -2,6 +2,7 @@
 
 #include <limits>
 #include <memory>
+#include <set>
 
 #include "tests/eddy/check/kafka/kafka_history.hpp"
 #include "tests/eddy/workloads/key_pool.hpp"
@@ -34,6 +35,10 @@ Offsets highest_offsets(const Json& messages_by_key) {
     for (const Json& message : messages) update_max(highest, key, message[0].get<std::int64_t>());
   }
   return highest;
+}
+
+Invocation send_invocation(const std::string& key, const Json& message) {
+  return {"send", Json::array({Json::array({"send", key, message})})};
 }
 
 Invocation poll_invocation() {
@@ -141,8 +146,7 @@ class KafkaGenerator {
     const std::string key = std::to_string(upcoming_->key);
     if (random.chance(p_assign_)) return assign(key, random);
     const KeyPool::Access access = *std::exchange(upcoming_, std::nullopt);
-    if (!access.is_write) return poll_invocation();
-    return {"send", Json::array({Json::array({"send", key, access.value})})};
+    return access.is_write ? send_invocation(key, access.value) : poll_invocation();
   }
 
   void observe(const Op& op) {
@@ -216,6 +220,16 @@ Workload make_kafka(const WorkloadOptions& options) {
           .final_time_limit = 10s};
 }
 
+/// A client can poll only after an assign.
+ScriptGenerator kafka_script() {
+  return [last = 0, assigned = std::set<int>()](const ScriptTurn& turn, Random&) mutable {
+    if (!turn.writes && assigned.contains(turn.thread)) return poll_invocation();
+    if (turn.writes || turn.is_threads_last) return send_invocation("0", ++last);
+    assigned.insert(turn.thread);
+    return Invocation{"assign", Json::array({"0"})};
+  };
+}
+
 /// A poll of every log from its beginning, and the committed offsets.
 std::vector<Json> read_all_logs(const History& history) {
   Offsets offsets;
@@ -228,8 +242,11 @@ std::vector<Json> read_all_logs(const History& history) {
 }  // namespace
 
 WorkloadKind kafka_kind() {
-  return {
-      .checker = checker_of("kafka"), .make = make_kafka, .convergence_requests = read_all_logs};
+  return {.checker = checker_of("kafka"),
+          .make = make_kafka,
+          .has_keys = true,
+          .script_generator = kafka_script(),
+          .convergence_requests = read_all_logs};
 }
 
 }  // namespace eddy

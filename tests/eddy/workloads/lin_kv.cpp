@@ -32,7 +32,7 @@ void lin_kv_client(const Invocation& invocation, ClientPort& port, Done done) {
 }
 
 /// Threads form groups of twice the number of nodes, and each group works on one key. As in
-/// Maelstrom, the first threads of the test only read, and all others only write.
+/// Maelstrom, the first node_count threads only read; the others write and cas.
 class LinKvGenerator {
  public:
   explicit LinKvGenerator(const WorkloadOptions& options)
@@ -179,6 +179,16 @@ Workload make_lin_kv(const WorkloadOptions& options) {
   return workload;
 }
 
+/// In the regular schedule, each cas succeeds.
+ScriptGenerator lin_kv_script() {
+  return [last = 0](const ScriptTurn& turn, Random& random) mutable {
+    if (!turn.writes) return kv_operation("read", 0);
+    const int before = last++;
+    if (before == 0 || random.chance(0.5)) return kv_operation("write", 0, last);
+    return kv_operation("cas", 0, Json::array({before, last}));
+  };
+}
+
 std::vector<Invocation> reads_of_written_keys(const History& history) {
   std::set<Json> keys;
   for (const Op& op : history)
@@ -192,8 +202,11 @@ std::vector<Invocation> reads_of_written_keys(const History& history) {
 }  // namespace
 
 WorkloadKind lin_kv_kind() {
-  return {
-      .checker = checker_of("lin-kv"), .make = make_lin_kv, .final_reads = reads_of_written_keys};
+  return {.checker = checker_of("lin-kv"),
+          .make = make_lin_kv,
+          .script_generator = lin_kv_script(),
+          .script_ends_with_read = true,
+          .final_reads = reads_of_written_keys};
 }
 
 }  // namespace eddy

@@ -92,15 +92,25 @@ Json make_topology(const std::string& topology, const std::vector<std::string>& 
   return neighbours;
 }
 
-void broadcast_client(const Invocation& invocation, ClientPort& port, Done done) {
-  Request request = {{{"type", "broadcast"}, {"message", invocation.value}}, {"broadcast_ok"}};
-  if (invocation.f == "read")
-    request = {{{"type", "read"}}, {"read_ok", {{"messages", shape::list}}}, OnError::always_fail};
-  call(port, invocation, request, done);
+/// Returns a client that sends `read` for reads. For other operations it sends `write`, with the
+/// operation's value in this field.
+Client read_write_client(const Request& read, const Request& write, const char* field) {
+  return [=](const Invocation& invocation, ClientPort& port, Done done) {
+    Request request = invocation.f == "read" ? read : write;
+    if (invocation.f != "read") request.body[field] = invocation.value;
+    call(port, invocation, request, done);
+  };
+}
+
+/// Returns the client of a set or a counter, whose reads return a value of this shape.
+Client add_client(const char* field, const Shape& value) {
+  return read_write_client(
+      {{{"type", "read"}}, {"read_ok", {{"value", value}}}, OnError::always_info},
+      {{{"type", "add"}}, {"add_ok"}, OnError::always_info}, field);
 }
 
 /// Generates as many reads as writes of the values 0, 1, 2, ...
-auto reads_and(const char* write) {
+auto mixed_generator(const char* write) {
   return [write, value = std::int64_t{0}](int, Random& random) mutable {
     return random.chance(0.5) ? Invocation{"read"} : Invocation{write, value++};
   };
@@ -108,31 +118,19 @@ auto reads_and(const char* write) {
 
 Workload make_broadcast(const WorkloadOptions& options) {
   const Json topology = make_topology(options.topology, options.nodes);
-  return {.next = reads_and("broadcast"),
-          .client = broadcast_client,
+  const Request read = {
+      {{"type", "read"}}, {"read_ok", {{"messages", shape::list}}}, OnError::always_fail};
+  return {.next = mixed_generator("broadcast"),
+          .client = read_write_client(read, {{{"type", "broadcast"}}, {"broadcast_ok"}}, "message"),
           .set_up = {Request{{{"type", "topology"}, {"topology", topology}}, {"topology_ok"}}},
           .next_final = each_thread({{.f = "read", .final = true}})};
 }
 
-void g_set_client(const Invocation& invocation, ClientPort& port, Done done) {
-  Request request = {
-      {{"type", "add"}, {"element", invocation.value}}, {"add_ok"}, OnError::always_info};
-  if (invocation.f == "read")
-    request = {{{"type", "read"}}, {"read_ok", {{"value", shape::list}}}, OnError::always_info};
-  call(port, invocation, request, done);
-}
-
 /// Maelstrom does not mark its last reads as final.
 Workload make_g_set(const WorkloadOptions&) {
-  return {.next = reads_and("add"), .client = g_set_client, .next_final = each_thread({{"read"}})};
-}
-
-void counter_client(const Invocation& invocation, ClientPort& port, Done done) {
-  Request request = {
-      {{"type", "add"}, {"delta", invocation.value}}, {"add_ok"}, OnError::always_info};
-  if (invocation.f == "read")
-    request = {{{"type", "read"}}, {"read_ok", {{"value", shape::integer}}}, OnError::always_info};
-  call(port, invocation, request, done);
+  return {.next = mixed_generator("add"),
+          .client = add_client("element", shape::list),
+          .next_final = each_thread({{"read"}})};
 }
 
 Invocation next_pn_counter(int /*thread*/, Random& random) {
@@ -167,10 +165,23 @@ void use_large_deltas(Workload& workload) {
 
 Workload make_counter(Invocation (*next)(int, Random&), const WorkloadOptions& options) {
   Workload workload = {.next = next,
-                       .client = counter_client,
+                       .client = add_client("delta", shape::integer),
                        .next_final = each_thread({{.f = "read", .final = true}})};
   if (options.strict) use_large_deltas(workload);
   return workload;
+}
+
+WorkloadKind counter_kind(const std::string& name, bool can_decrease) {
+  // With powers of two, a sum shows which adds it includes.
+  const auto script = [=, adds = 0](const ScriptTurn& turn, Random& random) mutable -> Invocation {
+    if (!turn.writes) return {"read"};
+    const std::int64_t delta = std::int64_t{1} << adds++ % 16;
+    return {"add", can_decrease && random.chance(0.5) ? -delta : delta};
+  };
+  return {.checker = checker_of(name),
+          .make = std::bind_front(make_counter, can_decrease ? next_pn_counter : next_g_counter),
+          .has_integer_values = true,
+          .script_generator = script};
 }
 
 }  // namespace
@@ -182,10 +193,10 @@ std::vector<WorkloadKind> simple_kinds() {
           {.checker = checker_of("unique-ids"),
            .make = make_unique_ids,
            .final_reads = probe_after_faults({"generate"})},
-          {checker_of("broadcast"), make_broadcast},
+          {.checker = checker_of("broadcast"), .make = make_broadcast, .has_topology = true},
           {checker_of("g-set"), make_g_set},
-          {checker_of("g-counter"), std::bind_front(make_counter, next_g_counter)},
-          {checker_of("pn-counter"), std::bind_front(make_counter, next_pn_counter)}};
+          counter_kind("g-counter", /*can_decrease=*/false),
+          counter_kind("pn-counter", /*can_decrease=*/true)};
 }
 
 }  // namespace eddy

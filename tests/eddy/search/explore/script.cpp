@@ -11,82 +11,20 @@
 namespace eddy {
 namespace {
 
-/// What an operation of a script should do.
-struct Turn {
-  int thread;
-  bool writes;
-  bool is_threads_last;
-};
-
-/// Draws the operations of one script. Every written value is unique.
-class ScriptGenerator {
- public:
-  ScriptGenerator(const TestOptions& options, Random& random)
-      : name_(options.workload),
-        workload_(workload_kind(name_).make(workload_options(options))),
-        random_(random) {
-    if (!workload_.next_final || name_ == "kafka") return;
-    if (const auto step = workload_.next_final(0, random_)) read_ = step->invocation.f;
-  }
-
-  Invocation next(const Turn& turn) {
-    if (name_ == "g-counter" || name_ == "pn-counter") return counter(turn);
-    if (name_ == "kafka") return kafka(turn);
-    if (name_ == "lin-kv") return lin_kv(turn);
-    if (name_ == "txn-rw-register") return transaction(turn, "w");
-    if (name_ == "txn-list-append") return transaction(turn, "append");
-    // In other workloads, including custom ones, the final operation is the read.
-    Invocation drawn = workload_.next(turn.thread, random_);
-    for (int tries = 20; tries > 0 && turn.writes && !drawn.f.empty() && drawn.f == read_; --tries)
-      drawn = workload_.next(turn.thread, random_);
+/// Returns the workload's script generator, or else one that draws from its usual load and takes
+/// its final operation for the read.
+ScriptGenerator make_script_generator(const TestOptions& options, Random& final_random) {
+  const WorkloadKind& kind = workload_kind(options.workload);
+  if (kind.script_generator) return kind.script_generator;
+  const Workload workload = kind.make(workload_options(options));
+  const auto step = workload.next_final ? workload.next_final(0, final_random) : std::nullopt;
+  return [workload, read = step ? step->invocation.f : ""](const ScriptTurn& turn, Random& random) {
+    Invocation drawn = workload.next(turn.thread, random);
+    for (int tries = 20; tries > 0 && turn.writes && !drawn.f.empty() && drawn.f == read; --tries)
+      drawn = workload.next(turn.thread, random);
     return drawn;
-  }
-
- private:
-  /// With powers of two, a sum shows which adds it includes.
-  Invocation counter(const Turn& turn) {
-    if (!turn.writes) return {"read"};
-    const std::int64_t delta = std::int64_t{1} << last_value_++ % 16;
-    return {"add", name_ == "pn-counter" && random_.chance(0.5) ? -delta : delta};
-  }
-
-  /// A client can poll only after an assign.
-  Invocation kafka(const Turn& turn) {
-    if (!turn.writes && assigned_.contains(turn.thread))
-      return {"poll", Json::array({Json::array({"poll"})})};
-    if (turn.writes || turn.is_threads_last)
-      return {"send", Json::array({Json::array({"send", "0", ++last_value_})})};
-    assigned_.insert(turn.thread);
-    return {"assign", Json::array({"0"})};
-  }
-
-  /// In the regular schedule, each cas succeeds.
-  Invocation lin_kv(const Turn& turn) {
-    if (!turn.writes) return {"read", Json::array({0, nullptr})};
-    const std::int64_t before = last_value_++;
-    if (before == 0 || random_.chance(0.5)) return {"write", Json::array({0, last_value_})};
-    return {"cas", Json::array({0, Json::array({before, last_value_})})};
-  }
-
-  /// A writer reads a key and writes it twice, with a write of another key in between. Others can
-  /// then see an intermediate value, half of a transaction, or lose an update.
-  Invocation transaction(const Turn& turn, const char* write) {
-    const auto step = [](const char* f, int key, Json value) {
-      return Json::array({f, key, std::move(value)});
-    };
-    if (!turn.writes) return {"txn", Json::array({step("r", 0, nullptr), step("r", 1, nullptr)})};
-    Json steps = Json::array({step("r", 0, nullptr)});
-    for (const int key : {0, 1, 0}) steps.push_back(step(write, key, ++last_value_));
-    return {"txn", steps};
-  }
-
-  std::string name_;
-  Workload workload_;
-  Random& random_;
-  std::string read_;  ///< the name of the workload's final operation, if it has one
-  std::int64_t last_value_ = 0;
-  std::set<int> assigned_;  ///< threads
-};
+  };
+}
 
 /// Whether a list in a script has the form of the example: as many items, with lists and strings in
 /// the same places. Lists of steps or of keys may have any length.
@@ -102,10 +40,11 @@ bool has_form_of(const Json& value, const Json& example) {
 
 /// Rejects unknown operations and malformed values, for which the node would otherwise be blamed.
 void check_script(const TestOptions& options, const ClientScript& script) {
+  const WorkloadKind& kind = workload_kind(options.workload);
   ClientScript examples = example_script(options);
-  if (options.workload == "kafka") examples.push_back({0, {"crash"}});
+  if (kind.make(workload_options(options)).crash_interval) examples.push_back({0, {"crash"}});
   Words names;
-  for (const ScriptedOperation& each : examples) names.push_back(each.invocation.f);
+  for (const ScriptedOperation& example : examples) names.push_back(example.invocation.f);
   for (const auto& [thread, invocation, wait] : script) {
     const std::string& f = invocation.f;
     const Json& value = invocation.value;
@@ -115,7 +54,7 @@ void check_script(const TestOptions& options, const ClientScript& script) {
     const Json& example = examples[static_cast<std::size_t>(name - names.begin())].invocation.value;
     bool fits =
         example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
-    if (f == "add" && options.workload.ends_with("-counter")) fits = is_int64(value);
+    if (kind.has_integer_values && !example.is_null()) fits = is_int64(value);
     require(fits,
             fmt::format("--script: {} needs {}", f,
                         example.is_null() ? "no value" : "a value like " + json_text(example)));
@@ -188,15 +127,13 @@ ClientScript parse_operations(const TestOptions& options, const std::string& tex
 ClientScript drawn_script(const TestOptions& options, std::size_t count) {
   const auto threads = static_cast<std::size_t>(worker_count(options));
   Random random(options.seed);
-  ScriptGenerator generator(options, random);
-  // Without final reads, nothing would see the last write.
-  const bool ends_with_read =
-      options.workload == "lin-kv" || workload_kind(options.workload).has_transactions;
+  const ScriptGenerator generate = make_script_generator(options, random);
+  const bool ends_with_read = workload_kind(options.workload).script_ends_with_read;
   ClientScript script;
   for (std::size_t i = 0; i < count; ++i) {
     const bool writes = i < 2 || (!(ends_with_read && i + 1 == count) && random.chance(0.5));
     const Invocation next =
-        generator.next({static_cast<int>(i % threads), writes, i + threads >= count});
+        generate({static_cast<int>(i % threads), writes, i + threads >= count}, random);
     if (next.f.empty()) break;
     script.push_back({i % threads, next, {}});
   }
