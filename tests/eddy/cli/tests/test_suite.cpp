@@ -171,7 +171,7 @@ for line in sys.stdin:
       "b | -w g-counter --node-count 1 --time-limit 1\n");
   const Json rows = eddy.rows("table --bin-dir programs", 1);
   CHECK(rows[0]["verdict"] == "valid");
-  CHECK(contains(rows[0]["why"], "second run"));
+  CHECK(contains(rows[0]["why"], "rerun because"));
   CHECK(rows[1]["verdict"] == "invalid");
   CHECK(rows[2]["verdict"] == "not run");
 }
