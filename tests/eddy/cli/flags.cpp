@@ -65,6 +65,12 @@ void parse(const Flag& flag, const std::string& text, T& value) {
     value = text != "false";
   } else if constexpr (std::is_same_v<T, std::string>) {
     value = parse_word(flag, text);
+  } else if constexpr (std::is_enum_v<T>) {
+    value = T(std::ranges::find(flag.choices, parse_word(flag, text)) - flag.choices.begin());
+  } else if constexpr (std::is_same_v<T, std::optional<glomers::CrashTolerance>>) {
+    using glomers::CrashTolerance;
+    value =
+        parse_word(flag, text) == "durable" ? CrashTolerance::durable : CrashTolerance::survivors;
   } else if constexpr (std::is_same_v<T, Words>) {
     value.clear();
     for (const std::string& word : split(text, ',')) {
@@ -93,12 +99,17 @@ const Flag& flag_named(const std::string& word, const std::vector<Flag>& flags) 
 }  // namespace
 
 Json Flag::value() const {
-  const auto json_of = [](const auto* value) -> Json {
+  const auto json_of = [&](const auto* value) -> Json {
     using T = std::remove_cvref_t<decltype(*value)>;
     if constexpr (std::is_same_v<T, std::optional<OperationNumbers>>)
       return *value ? Json(ranges_text(**value)) : Json();
     else if constexpr (std::is_same_v<T, std::optional<double>>)
       return *value ? Json(**value) : Json();
+    else if constexpr (std::is_same_v<T, std::optional<glomers::CrashTolerance>>)
+      return *value ? Json(*value == glomers::CrashTolerance::durable ? "durable" : "survivors")
+                    : Json();
+    else if constexpr (std::is_enum_v<T>)
+      return choices.at(static_cast<std::size_t>(*value));
     else
       return *value;
   };

@@ -15,16 +15,20 @@ namespace eddy {
 /// A command-line option, and the variable that it sets. Parsing, --help, results.json and the
 /// command that repeats a test all use tables of these.
 struct Flag {
-  using Variable = std::variant<bool*, int*, std::uint64_t*, double*, std::string*, Words*,
-                                std::optional<double>*, std::optional<OperationNumbers>*>;
+  using Variable =
+      std::variant<bool*, int*, std::uint64_t*, double*, std::string*, Words*,
+                   std::optional<double>*, std::optional<OperationNumbers>*, Latency::Distribution*,
+                   Network::Delivery*, std::optional<glomers::CrashTolerance>*>;
 
   std::string name;  ///< without dashes
   Variable variable;
   std::string help;
   double min = 0;  ///< `min` and `max` apply to numbers
   double max = 1e9;
-  Words choices = {};  ///< the allowed values; if empty, any value is allowed
-  char letter = 0;     ///< 'w' for -w
+  /// The allowed values; if empty, any value is allowed. For an enum, they name its values in
+  /// order.
+  Words choices = {};
+  char letter = 0;  ///< 'w' for -w
   /// If set, converts each word of the value. May throw std::invalid_argument.
   std::string (*convert)(const std::string& word) = nullptr;
 

@@ -114,7 +114,6 @@ Json to_json(TestOptions options) {
   json["workload"] = workload_name(options);
   json["bin"] = program_path(options);
   json["concurrency"] = worker_count(options);
-  if (options.crash_tolerance.empty()) json.erase("crash-tolerance");
   if (options.node_names.empty())
     json.erase("nodes");
   else

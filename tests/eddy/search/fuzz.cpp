@@ -53,9 +53,9 @@ TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
   test.node_count = options.node_count.value_or(test.node_count);
   test.concurrency = one_of({"2n", "4n", "8n"}, random);
 
-  // The nodes' timeouts are unknown, so each test has its own time scale. Most rates are low: for
-  // the same CPU time, more faults find more than more operations do. Tests are short, because a
-  // restart takes longer the more a node has stored.
+  // The nodes' timeouts are unknown, so each test draws its own time scale. Most rates are low,
+  // because per CPU second extra faults find more bugs than extra operations. Tests are short,
+  // because a restart takes longer the more a node has stored.
   const double interval_s =
       one_of({0.25, 0.25, 0.5, 0.5, 0.5, 0.5, 1.0, 1.0, 1.0, 1.0, 2.0, 2.0, 4.0, 8.0}, random);
   test.rate = one_of({4, 8, 8, 8, 16, 16, 16, 50}, random) / std::max(1.0, interval_s);
@@ -64,14 +64,13 @@ TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
   // A node that takes a round trip for each operation must be able to keep up. Without any latency,
   // nodes that always have a message in flight would make virtual time crawl.
   test.latency_ms = std::min(one_of({1.0, 2.0, 5.0, 10.0, 20.0}, random), 400 / test.rate);
-  test.latency_distribution = one_of({"constant", "exponential", "exponential"}, random);
-  test.delivery = "ideal";
+  using enum Latency::Distribution;
+  test.latency_distribution = one_of({constant, exponential, exponential}, random);
+  test.delivery = Network::Delivery::ideal;
 
   // The promise under test must not depend on which of the faults were drawn.
-  const auto tolerance = tested_tolerance(options.base);
-  test.crash_tolerance.clear();
-  if (tolerance && !faults_with(FaultKind::kills, test.faults).empty())
-    test.crash_tolerance = tolerance == glomers::CrashTolerance::durable ? "durable" : "survivors";
+  const bool kills = !faults_with(FaultKind::kills, test.faults).empty();
+  test.crash_tolerance = kills ? tested_tolerance(options.base) : std::nullopt;
   if (!test.faults.empty()) test.nemesis_interval_s = interval_s;
   if (contains(test.faults, "loss")) test.p_loss = one_of({0.1, 0.3, 0.5}, random);
   if (contains(test.faults, "duplicate")) test.p_duplicate = one_of({0.1, 0.5}, random);

@@ -84,6 +84,17 @@ TEST_CASE("a flag is true or false") {
   CHECK_THROWS_AS(parse_flags({"--strict=no"}, test_flags(options)), std::invalid_argument);
 }
 
+TEST_CASE("the words of a flag name the values of its enum") {
+  TestOptions options;
+  parse_flags({"--latency-dist=uniform", "--delivery=ideal", "--crash-tolerance=survivors"},
+              test_flags(options));
+  CHECK(options.latency_distribution == Latency::Distribution::uniform);
+  CHECK(options.delivery == Network::Delivery::ideal);
+  CHECK(options.crash_tolerance == glomers::CrashTolerance::survivors);
+  CHECK(contains(command_line(options),
+                 "--latency-dist uniform --delivery ideal --crash-tolerance survivors"));
+}
+
 TEST_CASE("concurrency is a number of clients, or of clients per node") {
   TestOptions options;
   options.node_count = 3;

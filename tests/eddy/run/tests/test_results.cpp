@@ -224,7 +224,7 @@ TEST_CASE("a user's workload may have a request that is always refused") {
 TEST_CASE("a refusal also counts if only the survivors of crashes are judged") {
   Recorded test("/usr/bin/true", Script().read(0, 1).invoke(0, "overdraw").fail(0));
   test.history.back().error = {"precondition-failed", ""};
-  test.options.crash_tolerance = "survivors";
+  test.options.crash_tolerance = glomers::CrashTolerance::survivors;
   CHECK(test.check().passed());
 }
 

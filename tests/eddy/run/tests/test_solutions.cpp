@@ -34,7 +34,7 @@ TestOptions solution_test(const std::string& workload, const std::string& fault,
   options.rate = 30;
   options.time_limit_s = 10;
   options.latency_ms = 10;
-  options.latency_distribution = "exponential";
+  options.latency_distribution = Latency::Distribution::exponential;
   options.faults = {fault};
   options.nemesis_interval_s = 2;
   options.consistency_models = {"causal"};

@@ -12,7 +12,8 @@ using namespace eddy;
 
 namespace {
 
-TestOptions crash_stop_test(const std::string& workload, const std::string& tolerance = "") {
+TestOptions crash_stop_test(const std::string& workload,
+                            std::optional<glomers::CrashTolerance> tolerance = {}) {
   TestOptions options;
   options.workload = workload;
   options.simulate = true;
@@ -63,10 +64,10 @@ TEST_CASE("a minority crashes for good, and its clients move to the survivors") 
 
 TEST_CASE("nodes that keep their data in memory pass as declared, but are not durable") {
   for (const char* workload : {"broadcast", "txn-rw-register"}) {
-    TestOptions options = crash_stop_test(workload, "durable");
+    TestOptions options = crash_stop_test(workload, glomers::CrashTolerance::durable);
     options.node_count = 2;
     REQUIRE(find_loss(options));
-    options.crash_tolerance = "";
+    options.crash_tolerance.reset();
     const Results results = run_trial(options).results;
     INFO(command_line(options) << "\n" << summary(results));
     CHECK(results.passed());
@@ -75,7 +76,7 @@ TEST_CASE("nodes that keep their data in memory pass as declared, but are not du
 }
 
 TEST_CASE("a loss by a crash shrinks to a few operations") {
-  TestOptions options = crash_stop_test("broadcast", "durable");
+  TestOptions options = crash_stop_test("broadcast", glomers::CrashTolerance::durable);
   options.faults = {"crash-stop", "duplicate"};
   REQUIRE(find_loss(options));
   const TestOptions smallest = shrink(run_trial(options), [](const std::string&) {});

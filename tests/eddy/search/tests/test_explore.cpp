@@ -192,7 +192,7 @@ TEST_CASE("a script may only have the operations of its workload") {
 TEST_CASE("a node may crash for good, even when it is idle") {
   ExploredTest test = tiny("broadcast", "n0 broadcast 1; n1 broadcast 2", 2, {"crash-stop"});
   CHECK(!explored(test, {.deviations = 2}).failure);
-  test.options.crash_tolerance = "durable";
+  test.options.crash_tolerance = glomers::CrashTolerance::durable;
   const Exploration found = explored(test, {.deviations = 1});
   CHECK(found.failure.value().anomalies == "lost");
   CHECK(found.failure.value().schedule.at(0).deviation == Deviation::crashed);

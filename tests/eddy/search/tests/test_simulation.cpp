@@ -102,7 +102,7 @@ TEST_CASE("a seed gives the same history on every machine and with every compile
       options.bin = std::string(BUILD) + node;
       options.node_arguments.clear();
       options.node_count = 3;
-      options.latency_distribution = "exponential";
+      options.latency_distribution = Latency::Distribution::exponential;
       options.faults = fault_names();
       options.nemesis_interval_s = 0.5;
       options.seed = seed;
