@@ -133,7 +133,7 @@ int run_exploration(const ExploredTest& test, ExploreOptions options,
 
 }  // namespace
 
-int explore_command(const Arguments& line) {
+int explore_command(const Arguments& args) {
   TestOptions options = default_options();
   options.workload = "";  // required
   ExploreOptions limits = {.processes = processor_count()};
@@ -156,19 +156,20 @@ int explore_command(const Arguments& line) {
       {"long-fault", &long_fault_ms, "duration of each fault, in ms", 1, 1e6},
       {"schedule", &schedule, "run and show only this schedule: 12:lost,31:killed, or regular"},
       store_flag(store_root)};
-  const auto given = line.parse(concatenated({shared, own}));
+  const auto given = args.parse(concatenated({shared, own}));
 
   require(given.contains("workload"), "--workload is missing");
   require(!given.contains("script") || !given.contains("operations"),
           "--script and --operations exclude each other");
   require(options.node_count > 1 || !contains(options.faults, "partition"),
           "--nemesis partition cannot take effect with a single node");
-  check_given(options, given);
+  check_ineffective_flags(options, given);
   options.time_limit_s = window_ms / 1000;
-  options.node_arguments = line.for_node;
+  options.node_arguments = args.node_args;
   validate(options);
   const ExploredTest test = {
-      options, script.empty() ? drawn_script(options, operations) : parse_script(options, script),
+      options,
+      script.empty() ? generate_script(options, operations) : parse_script(options, script),
       glomers::from_ms(long_fault_ms)};
   Time waits{0};
   for (const ScriptedOperation& operation : test.script) waits += operation.wait;

@@ -86,7 +86,7 @@ std::vector<Flag> concatenated(std::initializer_list<std::vector<Flag>> tables) 
   return all;
 }
 
-void check_given(TestOptions& options, const std::set<std::string>& given) {
+void check_ineffective_flags(TestOptions& options, const std::set<std::string>& given) {
   for (const std::string fault : {"loss", "duplicate"})
     require(!given.contains("p-" + fault) || contains(options.faults, fault),
             fmt::format("--p-{0} needs --nemesis {0}", fault));

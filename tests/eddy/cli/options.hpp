@@ -22,7 +22,7 @@ std::vector<Flag> concatenated(std::initializer_list<std::vector<Flag>> tables);
 /// Handles the options that were `given` but have no effect in this test: throws
 /// std::invalid_argument for eddy's own, and adds a remark for Maelstrom's, whose command lines
 /// must keep working.
-void check_given(TestOptions& options, const std::set<std::string>& given);
+void check_ineffective_flags(TestOptions& options, const std::set<std::string>& given);
 
 Json to_json(TestOptions options);
 

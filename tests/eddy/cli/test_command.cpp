@@ -200,7 +200,7 @@ int run_fuzz(const FuzzOptions& tests, SeedLimits limits, const RunOptions& opti
 
 }  // namespace
 
-int test_command(const Arguments& line) {
+int test_command(const Arguments& args) {
   TestOptions test;
   RunOptions options;
   SeedLimits limits;
@@ -225,13 +225,13 @@ int test_command(const Arguments& line) {
                                      {"logging-json", &is_set, ""},
                                      {"leave-db-running", &is_set, ""},
                                      {"strict-host-key-checking", &is_set, ""}};
-  const auto given = line.parse(concatenated({test_flags(test), own, options.flags(), ignored}));
+  const auto given = args.parse(concatenated({test_flags(test), own, options.flags(), ignored}));
 
   if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000;
   if (!nodes_file.empty()) read_node_names(nodes_file, test.node_names);
   if (given.contains("node-count")) test.node_names.clear();  // as in Maelstrom
   if (!test.node_names.empty()) test.node_count = static_cast<int>(test.node_names.size());
-  test.node_arguments = line.for_node;
+  test.node_arguments = args.node_args;
   for (const Flag& flag : ignored)
     if (given.contains(flag.name))
       test.remarks.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
@@ -243,7 +243,7 @@ int test_command(const Arguments& line) {
   require(has_seeds || !limits.keep_going, "--keep-going needs --seeds");
   require(has_seeds || !given.contains("jobs"), "--jobs needs --seeds");
   validate(test);
-  check_given(test, given);
+  check_ineffective_flags(test, given);
 
   catch_interrupts();
   if (limits.seeds > 1) return run_sweep(test, limits, options);
@@ -254,7 +254,7 @@ int test_command(const Arguments& line) {
   return status;
 }
 
-int fuzz_command(const Arguments& line) {
+int fuzz_command(const Arguments& args) {
   FuzzOptions tests;
   TestOptions& test = tests.base;
   test.workload = "";  // required
@@ -281,7 +281,7 @@ int fuzz_command(const Arguments& line) {
       {"seeds", &limits.seeds, "stop after this many tests", 1},
       {"seed", &test.seed, "seed of the first test (default: random)", 0, 0x1p63},
       {"node-count", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
-  const auto given = line.parse(concatenated({shared, own, options.flags()}));
+  const auto given = args.parse(concatenated({shared, own, options.flags()}));
 
   require(given.contains("workload"), "--workload is missing");
   if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000'000;
@@ -289,7 +289,7 @@ int fuzz_command(const Arguments& line) {
   if (!given.contains("seeds")) limits.seeds = UINT32_MAX;
   if (node_count > 0) tests.node_count = test.node_count = node_count;
   test.simulate = test.strict = true;
-  test.node_arguments = line.for_node;
+  test.node_arguments = args.node_args;
   const Words named = std::exchange(test.faults, expand_faults(test.faults));
   if (node_count == 1)
     for (const std::string& fault : faults_with(FaultKind::between_nodes, test.faults)) {

@@ -10,8 +10,8 @@
 
 namespace eddy {
 
-/// Starts operations at random intervals until the time limit, each on a random free worker. As in
-/// Jepsen, an operation that finds no free worker waits for one, and delays those after it.
+/// Starts operations at random intervals until the time limit, each on a random idle worker. As in
+/// Jepsen, an operation that finds no idle worker waits for one, and delays those after it.
 class MainPhase {
  public:
   MainPhase(const TestOptions& options, const TestContext& context, Workers& workers, Random random)
@@ -53,27 +53,27 @@ class MainPhase {
     });
   }
 
-  /// Starts the operations that are due, if workers are free.
+  /// Starts the operations that are due, if workers are idle.
   void dispatch() {
     for (Stream& stream : streams_) {
       if (!stream.waiting || is_stopped_) continue;
-      std::vector<Worker*> free;
+      std::vector<Worker*> idle;
       for (Worker& worker : workers_)
-        if (worker.free()) free.push_back(&worker);
-      if (free.empty())
+        if (worker.is_idle()) idle.push_back(&worker);
+      if (idle.empty())
         stream.blocked = true;
       else
-        perform(free, stream);
+        perform(idle, stream);
     }
   }
 
   /// Once --operations has skipped an operation, derives each operation's worker and its node's
   /// delays from its own random draw. Removing one operation then barely affects the others, so
   /// races survive shrinking.
-  void perform(const std::vector<Worker*>& free, Stream& stream) {
+  void perform(const std::vector<Worker*>& idle, Stream& stream) {
     const std::uint64_t draw = random_.next();
     Worker& usual = workers_[draw % workers_.size()];
-    Worker& worker = has_skipped_ && usual.free() ? usual : *free[draw % free.size()];
+    Worker& worker = has_skipped_ && usual.is_idle() ? usual : *idle[draw % idle.size()];
     const Invocation invocation = stream.next(worker.thread());
     stream.waiting = false;
     if (invocation.f.empty()) return stop();
@@ -103,7 +103,7 @@ class MainPhase {
   }
 
   void end_if_over() {
-    if (is_stopped_ && on_over_ && std::ranges::all_of(workers_, &Worker::free))
+    if (is_stopped_ && on_over_ && std::ranges::all_of(workers_, &Worker::is_idle))
       std::exchange(on_over_, nullptr)();
   }
 

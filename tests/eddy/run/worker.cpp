@@ -111,7 +111,7 @@ void Worker::perform(const Invocation& invocation, std::function<void()> done) {
   if (context_.cluster && context_.cluster->has_crashed(node_)) fail_over();
   // As in Jepsen, a client whose operation timed out stays until its thread begins the next one.
   if (needs_client_) open_client();
-  free_ = false;
+  is_idle_ = false;
   invocation_ = invocation;
   context_.workload.observe(context_.recorder.record(make_op(OpType::invoke, invocation.value)));
   client_(invocation, *port_, [this, done = std::move(done)](Completion completion) {
@@ -146,7 +146,7 @@ void Worker::complete(Completion completion) {
     process_ += context_.concurrency;
     needs_client_ = !context_.workload.reusable_clients;
   }
-  free_ = true;
+  is_idle_ = true;
 }
 
 }  // namespace eddy

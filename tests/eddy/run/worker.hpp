@@ -111,10 +111,10 @@ class Worker {
  public:
   Worker(const TestContext& context, int thread, std::string node);
 
-  /// Begins an operation. The worker must be free.
+  /// Begins an operation. The worker must be idle.
   void perform(const Invocation& invocation, std::function<void()> done);
 
-  bool free() const { return free_; }
+  bool is_idle() const { return is_idle_; }
   const std::string& node() const { return node_; }
   int thread() const { return static_cast<int>(process_ % context_.concurrency); }
 
@@ -133,7 +133,7 @@ class Worker {
   Client client_;
   bool needs_client_ = false;  ///< the next operation needs a new client
   Invocation invocation_;      ///< of the current or last operation
-  bool free_ = true;
+  bool is_idle_ = true;
 };
 
 using Workers = std::deque<Worker>;

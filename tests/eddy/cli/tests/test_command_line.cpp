@@ -56,7 +56,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w echo --bin 'python3 x.py'", "one file, and the program's arguments follow --"},
       {simulated + "-w echo --rate inf", "--rate"},
       {simulated + "-w echo --test-count 0", "must be from 1 to"},
-      {simulated + "-w echo --store ''", "--store: it needs a name"},
+      {simulated + "-w echo --store ''", "--store: must not be empty"},
       {simulated + "-w kafka --key-count 100000000", "must be from 1 to"},
       {simulated + "-w echo --nemesis loss,pause,loss", "loss"},
       {simulated + "-w echo --p-loss 0.1", "--p-loss needs --nemesis loss"},

@@ -357,14 +357,15 @@ class ScheduledDirector : public Director {
 
   bool next_can_begin() const {
     return begun_ < test_.script.size() && begun_ > 0 &&
-           workers_->at(test_.script[begun_].thread).free();
+           workers_->at(test_.script[begun_].thread).is_idle();
   }
 
   void plan_operation() {
     if (begun_ < test_.script.size()) plan_operation(test_.script[begun_].wait);
   }
 
-  /// Begins the next operation after this time, unless it is late or its client is busy.
+  /// Schedules the next operation after `wait`. It is deferred if the schedule says `late` or its
+  /// client is busy.
   void plan_operation(Time wait) {
     if (next_operation_) return;
     const Time handling_time = sees_timers_ ? Time(1) : 10ms;  // for the last operation's messages
@@ -372,7 +373,7 @@ class ScheduledDirector : public Director {
     context_->loop.at(*next_operation_, [this, number = begun_] {
       next_operation_.reset();
       if (begun_ != number) return plan_operation();  // it has begun early
-      if (!workers_->at(test_.script[begun_].thread).free()) return;
+      if (!workers_->at(test_.script[begun_].thread).is_idle()) return;
       const std::string event = fmt::format("operation {} of the script", begun_ + 1);
       waits_for_timer_ = has_choice_points() && pass_choice_point({Deviation::late}, event, "");
       if (!waits_for_timer_) return begin_operation();

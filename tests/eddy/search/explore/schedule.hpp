@@ -28,7 +28,7 @@ struct ExploredTest {
 
 /// Generates operations and assigns them to the threads round-robin. The first two are conflicting
 /// writes, and all use the same keys: a few operations of the usual load would rarely interact.
-ClientScript drawn_script(const TestOptions& options, std::size_t count);
+ClientScript generate_script(const TestOptions& options, std::size_t count);
 
 /// Returns a short script that contains each type of operation.
 ClientScript example_script(const TestOptions& options);

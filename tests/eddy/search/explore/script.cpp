@@ -124,7 +124,7 @@ ClientScript parse_operations(const TestOptions& options, const std::string& tex
 
 }  // namespace
 
-ClientScript drawn_script(const TestOptions& options, std::size_t count) {
+ClientScript generate_script(const TestOptions& options, std::size_t count) {
   const auto threads = static_cast<std::size_t>(worker_count(options));
   Random random(options.seed);
   const ScriptGenerator generate = make_script_generator(options, random);
@@ -146,7 +146,7 @@ ClientScript example_script(const TestOptions& options) {
   first_seed.seed = 0;
   ClientScript example;
   std::set<std::string> names;
-  for (const ScriptedOperation& each : drawn_script(first_seed, count))
+  for (const ScriptedOperation& each : generate_script(first_seed, count))
     if (names.insert(each.invocation.f).second || example.size() < 2)
       example.push_back({example.size() == 1 ? each.thread : 0, each.invocation});
   return example;

@@ -206,7 +206,7 @@ TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
     TestOptions options = tiny("echo", "n0 echo 1", 2, {}).options;
     options.workload = workload;
     options.concurrency = "2n";
-    for (const ClientScript& script : {drawn_script(options, 30), example_script(options)}) {
+    for (const ClientScript& script : {generate_script(options, 30), example_script(options)}) {
       const std::string text = to_string(options, script);
       const ClientScript parsed = parse_script(options, text);
       CHECK(to_string(options, parsed) == text);
@@ -219,7 +219,7 @@ TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
 TEST_CASE("a script names a client whose turn it is not, and adds up consecutive waits") {
   TestOptions options = tiny("echo", "n0 echo 1", 2, {}).options;
   options.concurrency = "3";
-  const std::string text = to_string(options, drawn_script(options, 3));
+  const std::string text = to_string(options, generate_script(options, 3));
   CHECK(contains(text, "; n0/1 echo"));
   CHECK(parse_script(options, text).at(2).thread == 2);
   for (const char* wrong : {"n1/1 echo 1", "n0/ echo 1", "n0/x echo 1", "n0/-1 echo 1"})
@@ -239,7 +239,7 @@ TEST_CASE("each naive node fails with the script of every seed") {
     options.strict = false;
     options.consistency_models = {"read-committed"};
     for (options.seed = 0; options.seed < 10; ++options.seed) {
-      test.script = drawn_script(options, 3);
+      test.script = generate_script(options, 3);
       INFO(workload << ": " << to_string(options, test.script));
       CHECK(explored(test, {}).failure);
     }

@@ -45,7 +45,7 @@ Shrunk shrunk(const TestOptions& options) {
   Shrunk result;
   result.test = shrink(before, [](const std::string&) {});
   result.trial = run_trial(result.test);
-  result.operations = operations_done(result.trial).size();
+  result.operations = executed_operations(result.trial).size();
   INFO(summary(result.trial.results));
   CHECK(result.trial.results.fails_like(before.results));
   return result;
@@ -174,7 +174,7 @@ TEST_CASE("an interrupt ends shrinking, and the smallest test so far stays") {
     if (contains(progress, "trial 5,")) raise(SIGINT);
   });
   CHECK(clear_interrupt());
-  CHECK(operations_done(run_trial(smallest)).size() < operations_done(failed).size());
+  CHECK(executed_operations(run_trial(smallest)).size() < executed_operations(failed).size());
 }
 
 TEST_CASE("a timeline has operations and messages in the order of time") {
