@@ -33,11 +33,11 @@ std::string schedule_command(const ExploredTest& test, const Schedule& schedule)
                      shell_word(invocation_name()), changed_options(test.options, defaults),
                      window_ms, test.long_fault / 1ms,
                      shell_word(to_string(test.options, test.script)), to_string(schedule),
-                     node_arguments(test.options));
+                     format_node_arguments(test.options.node_arguments));
 }
 
 /// "1 schedule", "2 schedules"
-std::string counted(std::uint64_t number, const std::string& noun) {
+std::string pluralize(std::uint64_t number, const std::string& noun) {
   return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
 
@@ -53,12 +53,12 @@ void print(const ExploredTest& test, const Exploration& found) {
     std::cout << describe(found.levels[i], i) << '\n';
   print_notes(test.options.remarks);
   print_notes(found.notes);
-  const std::string all = counted(found.schedules, "schedule");
+  const std::string all = pluralize(found.schedules, "schedule");
   std::uint64_t inconclusive = 0;
   for (const LevelCounts& level : found.levels) inconclusive += level.inconclusive;
   if (found.failure)
     std::cout << fmt::format("fails       a schedule with {}, after {}: {}\nagain       {}",
-                             counted(found.failure->schedule.size(), "deviation"), all,
+                             pluralize(found.failure->schedule.size(), "deviation"), all,
                              found.failure->anomalies,
                              schedule_command(test, found.failure->schedule))
               << std::endl;

@@ -144,16 +144,16 @@ std::string changed_options(TestOptions options, TestOptions defaults) {
   return text;
 }
 
-std::string node_arguments(const TestOptions& options) {
+std::string format_node_arguments(const Words& arguments) {
   std::string text;
-  for (const std::string& argument : options.node_arguments)
+  for (const std::string& argument : arguments)
     text += (text.empty() ? " -- " : " ") + shell_word(argument);
   return text;
 }
 
 std::string command_line(const TestOptions& options) {
   return shell_word(invocation_name()) + " test" + changed_options(options, {}) +
-         node_arguments(options);
+         format_node_arguments(options.node_arguments);
 }
 
 }  // namespace eddy

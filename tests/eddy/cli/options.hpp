@@ -33,6 +33,6 @@ std::string command_line(const TestOptions& options);
 std::string changed_options(TestOptions options, TestOptions defaults);
 
 /// Formats the node's arguments: " -- --durable", or nothing.
-std::string node_arguments(const TestOptions& options);
+std::string format_node_arguments(const Words& arguments);
 
 }  // namespace eddy

@@ -138,8 +138,8 @@ class ScheduledDirector : public Director {
     const Choice& choice = schedule_[made];
     if (choice.point != number) return std::nullopt;
     if (!contains(offered, choice.deviation)) {
-      std::vector<std::string> names;
-      for (const Deviation each : offered) names.push_back(to_string(each));
+      Words names;
+      for (const Deviation deviation : offered) names.push_back(to_string(deviation));
       throw std::invalid_argument(
           fmt::format("--schedule: before {}, '{}' is not possible; choose from {}", event,
                       to_string(choice.deviation), joined(names, ", ")));
@@ -153,7 +153,7 @@ class ScheduledDirector : public Director {
     StateHash state = mixed(hasher_.state(), context_->loop.now());
     state = mixed(mixed(mixed(state, begun_), ended_), waits_for_timer_);
     state = mixed(state, next_operation_.value_or(Time(-1)));
-    for (const Held& each : held_) state = mixed(mixed(state, each.hash), each.until_timer);
+    for (const Held& held : held_) state = mixed(mixed(state, held.hash), held.until_timer);
     for (const std::string& node : timer_first_) state = mixed(state, hash_of(node));
     for (const auto& [number, fault] : faults_)
       state = mixed(mixed(state, hash_of(fault.what)), fault.ends);
@@ -167,7 +167,7 @@ class ScheduledDirector : public Director {
       offered.insert(offered.end(), {Deviation::cut, Deviation::deaf, Deviation::mute,
                                      Deviation::paused, Deviation::killed, Deviation::dead});
     if (is_node(member) && can_crash(member)) offered.push_back(Deviation::crashed);
-    offered = allowed(offered, test_.options.faults);
+    offered = filter_deviations(offered, test_.options.faults);
     for (;;) {
       std::vector<Deviation> now = offered;
       if (next_can_begin()) now.push_back(Deviation::early);
@@ -189,7 +189,7 @@ class ScheduledDirector : public Director {
     const bool to_node = is_node(receiver);
     if (!to_node && (involves_client || !contains(service_names, receiver))) return Action::deliver;
     const bool is_held =
-        std::ranges::any_of(held_, [&](const Held& each) { return each.message == &message; });
+        std::ranges::any_of(held_, [&](const Held& held) { return held.message == &message; });
     if (is_held || timer_first_.contains(receiver)) return Action::hold;
     const std::string name =
         fmt::format("{}'s {} to {}", message.src, type_of(message.body), receiver);
@@ -257,8 +257,8 @@ class ScheduledDirector : public Director {
     if (++trace_.events > max_events)
       throw NodeFailure(FailureKind::endless_events, member,
                         "never stops sending messages and setting timers", "", {});
-    const std::size_t released = std::erase_if(held_, [&](const Held& each) {
-      return each.receiver == member && (is_timer || !each.until_timer);
+    const std::size_t released = std::erase_if(held_, [&](const Held& held) {
+      return held.receiver == member && (is_timer || !held.until_timer);
     });
     if (released > 0 || is_timer) context_->network.release(member);
   }
@@ -267,14 +267,14 @@ class ScheduledDirector : public Director {
 
   void inject_fault(Deviation fault, const std::string& node) {
     if (fault == Deviation::cut || fault == Deviation::deaf || fault == Deviation::mute)
-      cut_off(fault, node);
+      isolate(fault, node);
     else if (fault == Deviation::crashed)
       crash(node);
     else
       stop(fault, node);
   }
 
-  void cut_off(Deviation fault, const std::string& node) {
+  void isolate(Deviation fault, const std::string& node) {
     Cut cut;
     for (const std::string& other : cluster_->ids()) {
       if (other == node) continue;

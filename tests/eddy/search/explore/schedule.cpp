@@ -178,14 +178,12 @@ Words explorable_faults() {
   return faults;
 }
 
-std::vector<Deviation> allowed(const std::vector<Deviation>& deviations,
-                               const std::vector<std::string>& faults) {
-  std::vector<Deviation> result;
-  for (const Deviation each : deviations) {
-    const std::string fault = text_of(each).fault;
-    if (fault.empty() || contains(faults, fault)) result.push_back(each);
-  }
-  return result;
+std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Words& faults) {
+  std::erase_if(deviations, [&](Deviation deviation) {
+    const std::string fault = text_of(deviation).fault;
+    return !fault.empty() && !contains(faults, fault);
+  });
+  return deviations;
 }
 
 std::string describe(Deviation deviation, const std::string& event, const std::string& node,
@@ -237,9 +235,9 @@ ClientScript example_script(const TestOptions& options) {
   first_seed.seed = 0;
   ClientScript example;
   std::set<std::string> names;
-  for (const ScriptedOperation& each : generate_script(first_seed, count))
-    if (names.insert(each.invocation.f).second || example.size() < 2)
-      example.push_back({example.size() == 1 ? each.thread : 0, each.invocation});
+  for (const ScriptedOperation& operation : generate_script(first_seed, count))
+    if (names.insert(operation.invocation.f).second || example.size() < 2)
+      example.push_back({example.size() == 1 ? operation.thread : 0, operation.invocation});
   return example;
 }
 

@@ -63,8 +63,7 @@ std::string to_string(Deviation deviation);
 Words explorable_faults();
 
 /// Returns those of the deviations that these faults allow. `early` and `late` are always allowed.
-std::vector<Deviation> allowed(const std::vector<Deviation>& deviations,
-                               const std::vector<std::string>& faults);
+std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Words& faults);
 
 /// "n1's read to n0 #2 is lost", if `event` is "n1's read to n0 #2". `sees_timers` is false
 /// for processes, which do not report their timers.
