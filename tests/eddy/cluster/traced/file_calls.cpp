@@ -87,8 +87,8 @@ bool Tracer::begin_file_call(TracedThread& thread, Registers& r) {
   if (is_inside && changed && node.disk) {
     thread.registers = r;
     thread.changes_file = true;
-    thread.polls = 0;
-    resume(thread, Until::end_of_syscall);
+    thread.spin_count = 0;
+    start_step(thread, Until::end_of_syscall);
     return true;
   }
   const bool is_outside = !is_inside && !file.empty();
@@ -100,8 +100,9 @@ bool Tracer::begin_file_call(TracedThread& thread, Registers& r) {
   if (is_outside && changed && !is_harmless) node.outside_file = printable(file);
   // These calls take no time and no random number: how many a program needs depends on the machine
   // (/proc/self/mountinfo) and on earlier runs (Python's __pycache__).
-  thread.polls = node.page->polls = 0;
-  ++thread.file_calls < max_file_calls ? let_run(thread) : make_ready(thread, max_file_calls * 1us);
+  thread.spin_count = node.page->spin_count = 0;
+  ++thread.file_calls < max_file_calls ? ptrace_continue(thread)
+                                       : make_ready(thread, max_file_calls * 1us);
   return true;
 }
 

@@ -12,7 +12,6 @@
 #include <sys/mount.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
-#include <sys/shm.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 
@@ -37,17 +36,17 @@ static_assert(sizeof(ClockPage) <= code_offset);
 /// A real process takes some time to start. Its input is buffered until then.
 constexpr Time max_start = 50ms;
 
-/// The clock_gettime() of nodes. After many reads it calls the tracer, so that other threads can
-/// run. Its code is copied to the clock page, so it must not refer to any other code or data.
+/// The clock_gettime() that runs inside nodes; see ClockPage for how it ends spin loops. Its code
+/// is copied to the clock page, so it must not refer to any other code or data.
 __attribute__((section("eddy_clock"), used, no_sanitize("address", "undefined")))  // NOLINT
 int read_clock(clockid_t clock, timespec* time) {
   auto& page = *reinterpret_cast<ClockPage*>(page_address);
-  page.monotonic_ns += ++page.polls * ClockPage::clock_read_ns;
+  page.monotonic_ns += ++page.spin_count * ClockPage::clock_read_ns;
   constexpr int wall_clocks = 1 << CLOCK_REALTIME | 1 << CLOCK_REALTIME_COARSE | 1 << CLOCK_TAI;
   const std::int64_t offset = wall_clocks >> clock & 1 ? page.wall_offset_ns : 0;
   const std::int64_t now = page.monotonic_ns + offset;
   *time = {now / 1'000'000'000, now % 1'000'000'000};
-  if (page.polls % ClockPage::reads_per_call == 0) call_tracer();
+  if (page.spin_count % ClockPage::reads_per_call == 0) call_tracer();
   return 0;
 }
 
@@ -86,16 +85,15 @@ std::uint64_t offset_in_vdso(std::string_view name) {
   return 0;
 }
 
-/// Runs a system call in a thread that is stopped at the end of another one. `instruction` is the
-/// address of a syscall instruction.
-std::int64_t inject_syscall(pid_t tid, std::uint64_t instruction, std::uint64_t number,
-                            std::uint64_t a, std::uint64_t b, std::uint64_t c) {
+/// Maps the ClockPage by running shmat(2) in a thread that is stopped at the end of a system call.
+/// `instruction` is the address of a syscall instruction.
+void attach_clock_page(pid_t tid, std::uint64_t instruction, int page_id) {
   const Registers before = get_registers(tid);
   Registers r = before;
-  r.begin_call(instruction, number);
-  r[0] = a;
-  r[1] = b;
-  r[2] = c;
+  r.begin_call(instruction, SYS_shmat);
+  r[0] = static_cast<std::uint64_t>(page_id);
+  r[1] = page_address;
+  r[2] = SHM_EXEC;
   set_registers(tid, r);
   for (int stop = 0; stop < 2; ++stop) {  // on entry and on exit
     ptrace(PTRACE_SYSCALL, tid, 0, 0);
@@ -103,26 +101,23 @@ std::int64_t inject_syscall(pid_t tid, std::uint64_t instruction, std::uint64_t 
   }
   r = get_registers(tid);
   set_registers(tid, before);
-  return static_cast<std::int64_t>(r.result());
+  if (r.result() != page_address)
+    throw std::system_error(static_cast<int>(-r.result()), std::generic_category(),
+                            "sharing the clock with a node");
 }
 
 /// Replaces the functions that read the clock without a system call.
 void replace_clock(pid_t tid, std::uint64_t vdso, int page_id) {
   const std::pair<std::string, std::string> functions[] = {
       {"clock_gettime", jump_to(page_address + code_offset)},
-      {"gettimeofday", function_that_calls(SYS_gettimeofday)},
-      {"time", function_that_calls(SYS_time)},
-      {"getrandom", function_that_calls(no_call)}};  // programs then use the system call
+      {"gettimeofday", syscall_stub(SYS_gettimeofday)},
+      {"time", syscall_stub(SYS_time)},
+      {"getrandom", syscall_stub(no_syscall)}};  // programs then use the system call
   for (const auto& [name, code] : functions)
     if (const std::uint64_t offset = offset_in_vdso(vdso_prefix + name))
       patch(tid, vdso + offset, code);
-  const std::uint64_t instruction =
-      vdso + offset_in_vdso(vdso_prefix + "gettimeofday") + call_offset;
-  const auto mapped = inject_syscall(tid, instruction, SYS_shmat,
-                                     static_cast<std::uint64_t>(page_id), page_address, SHM_EXEC);
-  if (mapped != page_address)
-    throw std::system_error(static_cast<int>(-mapped), std::generic_category(),
-                            "sharing the clock with a node");
+  attach_clock_page(tid, vdso + offset_in_vdso(vdso_prefix + "gettimeofday") + call_offset,
+                    page_id);
 }
 
 bool has_in_first_bytes(const std::string& file, std::size_t count, std::string_view text) {
@@ -227,21 +222,16 @@ pid_t fork_with_id(pid_t id) {
   return pid < 0 ? fork() : pid;
 }
 
-// These calls always stop the thread on entry.
-const Syscalls stopping_calls = {
+const Syscalls other_stopping_calls = {
     // clocks, random numbers, and the number of processors
     SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
     SYS_sched_getaffinity,
-    // waits
-    SYS_nanosleep, SYS_clock_nanosleep, SYS_poll, SYS_ppoll, SYS_select, SYS_pselect6,
-    SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2, SYS_futex, SYS_rt_sigtimedwait,
-    SYS_sched_yield, SYS_getpid, clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer,
-    SYS_alarm, SYS_timer_settime,
+    // waits and timers
+    SYS_nanosleep, SYS_clock_nanosleep, SYS_futex, SYS_rt_sigtimedwait, SYS_sched_yield, SYS_getpid,
+    clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer, SYS_alarm,
+    SYS_timer_settime,
     // may block, or wake another thread
-    SYS_read, SYS_write, SYS_readv, SYS_writev, SYS_recvfrom, SYS_recvmsg, SYS_sendto, SYS_sendmsg,
-    SYS_accept, SYS_accept4, SYS_connect, SYS_wait4, SYS_waitid, SYS_flock, SYS_pause,
-    SYS_rt_sigsuspend, SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo,
-    SYS_pidfd_send_signal, SYS_exit_group};
+    SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group};
 
 /// Installs a seccomp filter that stops the calling thread at the system calls that the tracer
 /// handles. The thread must already be traced. Some calls stop it only if `has_disk`.
@@ -269,28 +259,22 @@ void install_syscall_filter(bool has_disk) {
   // A poll for events that does not wait needs no stop.
   for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
     end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
-  for (const auto call : stopping_calls) end_if_call(call, SECCOMP_RET_TRACE);
-  const struct {
-    long call;
-    std::size_t index, value;
-  } calls_with_argument[] = {
-      // may make standard input another file, or change whether reading it waits
-      {SYS_close, 0, STDIN_FILENO},
-      {SYS_dup2, 1, STDIN_FILENO},
-      {SYS_dup3, 1, STDIN_FILENO},
-      {SYS_fcntl, 1, F_SETFL},
-      {SYS_ioctl, 1, FIONBIO},
-      // wait for a lock
-      {SYS_fcntl, 1, F_SETLKW},
-      {SYS_fcntl, 1, F_OFD_SETLKW},
-      // limit later waits
-      {SYS_setsockopt, 2, SO_RCVTIMEO},
-      {SYS_setsockopt, 2, SO_SNDTIMEO}};
-  for (const auto& [call, index, value] : calls_with_argument)
-    end_if_argument(call, index, BPF_JEQ, value, SECCOMP_RET_TRACE);
+  for (const Syscalls& calls : {other_stopping_calls, polling_calls, receiving_calls, sending_calls,
+                                signalling_calls, file_changing_calls})
+    for (const auto call : calls) end_if_call(call, SECCOMP_RET_TRACE);
+  // These may make standard input another file, or change whether reading it waits.
+  end_if_argument(SYS_close, 0, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_dup2, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_dup3, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETFL, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_ioctl, 1, BPF_JEQ, FIONBIO, SECCOMP_RET_TRACE);
+  // These wait for a lock, or limit later waits.
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETLKW, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_RCVTIMEO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_SNDTIMEO, SECCOMP_RET_TRACE);
   for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
     end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
-  for (const auto call : file_changing_calls) end_if_call(call, SECCOMP_RET_TRACE);
   end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
   if (has_disk) {
     for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
@@ -398,7 +382,7 @@ pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
   add_thread(node, node.pid, node.pid);
   node.threads.back()->has_started = true;
   if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
-  settle();  // otherwise nodes that start together would race
+  wait_until_all_stopped();  // otherwise nodes that start together would race
   close(attached.write_end);
   return node.pid;
 }

@@ -16,9 +16,9 @@
 
 namespace eddy {
 
-constexpr int no_call = 60'000;  ///< a number that no system call has
+constexpr int no_syscall = 60'000;  ///< a number that no system call has
 /// With this call, the clock's code tells the tracer that a thread is spinning on the clock.
-constexpr int clock_call = no_call + 9;
+constexpr int clock_call = no_syscall + 9;
 
 template <class T>
 std::string bytes_of(const T& value) {
@@ -56,7 +56,7 @@ struct Registers : user_regs_struct {
 const std::string vdso_prefix = "__vdso_";
 
 /// Returns the code of a function that makes a system call, with the instruction at `call_offset`.
-inline std::string function_that_calls(std::uint32_t number) {
+inline std::string syscall_stub(std::uint32_t number) {
   return "\xb8" + bytes_of(number) + "\x0f\x05\xc3";  // mov $number, %eax; syscall; ret
 }
 constexpr std::uint64_t call_offset = 5;
@@ -91,9 +91,10 @@ struct Registers : user_regs_struct {
   }
 };
 
-constexpr int SYS_alarm = no_call + 1, SYS_dup2 = no_call + 2, SYS_epoll_wait = no_call + 3,
-              SYS_pause = no_call + 4, SYS_poll = no_call + 5, SYS_select = no_call + 6,
-              SYS_time = no_call + 7, SYS_open = no_call + 8, SYS_creat = no_call + 10;
+constexpr int SYS_alarm = no_syscall + 1, SYS_dup2 = no_syscall + 2,
+              SYS_epoll_wait = no_syscall + 3, SYS_pause = no_syscall + 4,
+              SYS_poll = no_syscall + 5, SYS_select = no_syscall + 6, SYS_time = no_syscall + 7,
+              SYS_open = no_syscall + 8, SYS_creat = no_syscall + 10;
 
 [[gnu::always_inline]] inline void call_tracer() {
   asm volatile("mov x8, %0; svc #0" : : "i"(clock_call) : "x0", "x8", "memory");
@@ -101,7 +102,7 @@ constexpr int SYS_alarm = no_call + 1, SYS_dup2 = no_call + 2, SYS_epoll_wait = 
 
 const std::string vdso_prefix = "__kernel_";
 
-inline std::string function_that_calls(std::uint32_t number) {
+inline std::string syscall_stub(std::uint32_t number) {
   const std::uint32_t code[] = {0xd503245f,                // bti c
                                 0xd2800008 | number << 5,  // mov x8, #number
                                 0xd4000001,                // svc #0
@@ -112,7 +113,7 @@ constexpr std::uint64_t call_offset = 8;
 
 inline std::string jump_to(std::uint64_t address) {
   const std::uint32_t code[] = {0xd503245f,   // bti c
-                                0x58000050,   // ldr x16, the address behind this code
+                                0x58000050,   // ldr x16, the address that follows this code
                                 0xd61f0200};  // br x16
   return bytes_of(code) + bytes_of(address);
 }
@@ -120,8 +121,6 @@ inline std::string jump_to(std::uint64_t address) {
 const std::vector<std::pair<std::string, std::string>> cycle_counters;  // Go uses the clock
 
 #endif
-
-// Access to the memory and registers of a stopped thread.
 
 inline bool read_memory(pid_t tid, std::uint64_t address, void* data, std::size_t size) {
   const iovec here = {data, size};

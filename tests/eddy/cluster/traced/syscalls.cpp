@@ -26,20 +26,6 @@ constexpr Time timer_slack = 50us;
 constexpr Time min_idle_sleep = 1ms;
 constexpr Time max_idle_sleep = 10ms;
 
-const Syscalls signalling_calls = {SYS_kill,
-                                   SYS_tkill,
-                                   SYS_tgkill,
-                                   SYS_rt_sigqueueinfo,
-                                   SYS_rt_tgsigqueueinfo,
-                                   SYS_pidfd_send_signal};
-// These wait for a socket, which may have a timeout.
-const Syscalls sending_calls = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_connect};
-const Syscalls receiving_calls = {SYS_read,    SYS_readv,  SYS_recvfrom,
-                                  SYS_recvmsg, SYS_accept, SYS_accept4};
-// These wait for files, and return 0 after their timeout.
-const Syscalls polling_calls = {SYS_poll,       SYS_ppoll,       SYS_select,      SYS_pselect6,
-                                SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2};
-
 constexpr Time max_sync = 5ms;
 
 /// Reads a timespec, or a timeval if the unit is 1 us.
@@ -57,8 +43,8 @@ void write_time(pid_t tid, std::uint64_t address, Time time, Time unit = Time(1)
 
 /// Sets the kernel's timerfd, and waits until it has expired. Returns false if the process has
 /// closed the file.
-bool set_timer_file(std::pair<pid_t, int> id, Time time) {
-  const auto process = static_cast<int>(syscall(SYS_pidfd_open, id.first, 0));
+bool set_timer_file(Alarms::Id id, Time time) {
+  const auto process = open_process(id.first);
   const auto file = static_cast<int>(syscall(SYS_pidfd_getfd, process, id.second, 0));
   close(process);
   itimerspec setting = {{0, 0}, {0, time.count()}};
@@ -178,8 +164,8 @@ void Tracer::begin_syscall(TracedThread& thread) {
   Registers r = get_registers(thread.tid);
   if (std::exchange(thread.syscall, r.call()) != SYS_nanosleep) thread.idle_sleep = Time(0);
   if (begin_file_call(thread, r)) return;
-  const Time now = clock_of(node);
-  const std::int64_t next_poll = std::exchange(thread.polls, 0) + 1;
+  const Time now = advance_clock(node);
+  const std::int64_t next_poll = std::exchange(thread.spin_count, 0) + 1;
   if (const auto result = emulate_query(thread, r, now)) return complete_call(thread, r, *result);
   if (contains(syncing_calls, thread.syscall))
     return park(thread, r, now + node.random.between(Time(0), max_sync));
@@ -187,12 +173,12 @@ void Tracer::begin_syscall(TracedThread& thread) {
   switch (thread.syscall) {
     case SYS_sched_yield:
     case clock_call:
-      thread.polls = next_poll;
+      thread.spin_count = next_poll;
       return complete_call(thread, r, 0);
     case SYS_exit_group:
       return run_to_exit(thread);
     case SYS_getpid:  // Ruby makes no other call while it busy-waits for a mutex
-      thread.polls = std::min<std::int64_t>(next_poll, 250);  // others call it while they work
+      thread.spin_count = std::min<std::int64_t>(next_poll, 250);  // others call it as they work
       return make_ready(thread);
     case SYS_fcntl:
       if (r[1] == F_SETLKW || r[1] == F_OFD_SETLKW) break;
@@ -231,14 +217,17 @@ void Tracer::begin_syscall(TracedThread& thread) {
       [[fallthrough]];
     case SYS_timerfd_settime:
     case SYS_alarm:
-      return set_alarm(thread, r);
+      return complete_call(thread, r, alarms_.set(thread, r, now));
     case SYS_nanosleep:
     case SYS_clock_nanosleep:
       return emulate_sleep(thread, r, now);
     case SYS_futex: {
       const Time end = futex_deadline(thread, r, now);
-      if (r[1] & FUTEX_PRIVATE_FLAG && !inherits_priority(r[1] & FUTEX_CMD_MASK))
-        return emulate_futex(thread, r, end);
+      if (r[1] & FUTEX_PRIVATE_FLAG && !inherits_priority(r[1] & FUTEX_CMD_MASK)) {
+        const auto wake_waiter = [this](TracedThread& waiter) { unpark(waiter, 0); };
+        const auto result = futexes_.emulate(thread, r, end <= now, wake_waiter);
+        return result ? complete_call(thread, r, *result) : park(thread, r, end);
+      }
       if (end <= now) return complete_call(thread, r, -ETIMEDOUT);
       break;
     }
@@ -262,7 +251,7 @@ void Tracer::emulate_sleep(TracedThread& thread, Registers& r, Time now) {
 }
 
 /// Lets the kernel run the call. The kernel would measure a timeout in real time, so this removes
-/// it, and run_thread() interrupts the call at its virtual deadline.
+/// it, and on_deadline() interrupts the call at its virtual deadline.
 void Tracer::pass_to_kernel(TracedThread& thread, Registers& r, Time now, std::int64_t next_poll) {
   std::optional<CallTimeout> timeout = timeout_of(thread, r, now);
   const bool sends = contains(sending_calls, thread.syscall);
@@ -273,7 +262,7 @@ void Tracer::pass_to_kernel(TracedThread& thread, Registers& r, Time now, std::i
       timeout = CallTimeout{now + limit->second, 0, r[0]};  // no argument changes
   }
   if (timeout && timeout->end <= now) {
-    thread.polls = next_poll;
+    thread.spin_count = next_poll;
   } else if (timeout && (timeout->end < Time::max() || thread.syscall != SYS_futex)) {
     // This includes infinite waits: even ignored signals interrupt a traced thread, and
     // end_syscall() must then restart the call.
@@ -284,7 +273,7 @@ void Tracer::pass_to_kernel(TracedThread& thread, Registers& r, Time now, std::i
     set_registers(thread.tid, r);
   }
   thread.interrupted_deadline = Time::max();
-  resume(thread, Until::end_of_syscall);
+  start_step(thread, Until::end_of_syscall);
 }
 
 void Tracer::end_syscall(TracedThread& thread) {
@@ -310,12 +299,12 @@ void Tracer::end_syscall(TracedThread& thread) {
     set_registers(thread.tid, r);
   }
   if (thread.syscall == SYS_timerfd_create)  // the descriptor may be reused
-    alarms_.erase({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
+    alarms_.cancel({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
   update_disk(thread);
   thread.deadline = Time::max();
   thread.in_vfork = thread.timed_out = false;
   if (contains(signalling_calls, thread.syscall)) {
-    find_killed(thread.node);
+    mark_killed_threads(thread.node);
     interrupt_parked(thread.node);
   }
   make_ready(thread);
@@ -341,46 +330,43 @@ void Tracer::park(TracedThread& thread, const Registers& registers, Time end) {
 }
 
 void Tracer::unpark(TracedThread& thread, std::int64_t result) {
-  thread.futex = 0;
-  std::erase(futex_waiters_, &thread);
+  futexes_.remove(thread);
   complete_call(thread, thread.registers, result);
 }
 
-/// Futexes within one process are emulated, as the kernel would not report which threads it woke.
-void Tracer::emulate_futex(TracedThread& thread, Registers& r, Time end) {
+std::optional<std::int64_t> Futexes::emulate(TracedThread& thread, Registers& r, bool has_expired,
+                                             const std::function<void(TracedThread&)>& wake) {
   const auto operation = r[1] & FUTEX_CMD_MASK;
   const bool waits = operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET;
   const bool requeues = operation == FUTEX_REQUEUE || operation == FUTEX_CMP_REQUEUE;
   const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
   const auto bits = has_bits ? static_cast<std::uint32_t>(r[5]) : ~0U;
-  if (operation == FUTEX_WAKE_OP) return complete_call(thread, r, -ENOSYS);
+  if (operation == FUTEX_WAKE_OP) return -ENOSYS;
   if (waits || operation == FUTEX_CMP_REQUEUE) {
     std::uint32_t value = 0;
-    if (!read_memory(thread.tid, r[0], &value, sizeof value))
-      return complete_call(thread, r, -EFAULT);
-    if (value != static_cast<std::uint32_t>(waits ? r[2] : r[5]))
-      return complete_call(thread, r, -EAGAIN);
+    if (!read_memory(thread.tid, r[0], &value, sizeof value)) return -EFAULT;
+    if (value != static_cast<std::uint32_t>(waits ? r[2] : r[5])) return -EAGAIN;
   }
   if (waits) {
-    if (end <= clock_of(thread.node)) return complete_call(thread, r, -ETIMEDOUT);
+    if (has_expired) return -ETIMEDOUT;
     thread.futex = r[0];
     thread.futex_bits = bits;
-    futex_waiters_.push_back(&thread);
-    return park(thread, r, end);
+    waiters_.push_back(&thread);
+    return std::nullopt;
   }
   const auto to_wake = static_cast<std::int64_t>(static_cast<int>(r[2]));
   const auto to_move = requeues ? static_cast<std::int64_t>(static_cast<int>(r[3])) : 0;
   std::int64_t count = 0;
-  for (TracedThread* const waiter : std::vector(futex_waiters_)) {
+  for (TracedThread* const waiter : std::vector(waiters_)) {
     if (waiter->pid != thread.pid || waiter->futex != r[0] || !(waiter->futex_bits & bits))
       continue;
     if (count >= to_wake + to_move) break;
     if (count++ < to_wake)
-      unpark(*waiter, 0);
+      wake(*waiter);
     else
       waiter->futex = r[4];
   }
-  complete_call(thread, r, count);
+  return count;
 }
 
 /// Ends the waits of parked threads that a signal interrupts.
@@ -393,11 +379,11 @@ void Tracer::interrupt_parked(TracedNode& node) {
     if (signals.effective() == 0) continue;
     interrupted.insert(thread->pid);
     if (thread->syscall == SYS_read) {
-      resume(*thread, Until::end_of_syscall);
+      start_step(*thread, Until::end_of_syscall);
       continue;
     }
     Registers& r = thread->registers;
-    const Time left = thread->deadline - clock_of(node);
+    const Time left = thread->deadline - advance_clock(node);
     if (thread->syscall == SYS_nanosleep) write_time(thread->tid, r[1], left);
     if (thread->syscall == SYS_clock_nanosleep && !(r[1] & TIMER_ABSTIME))
       write_time(thread->tid, r[3], left);
@@ -411,7 +397,7 @@ void Tracer::offer_input(TracedNode& node) {
   for (const auto& thread : node.threads) {  // some may poll or busy-wait for input
     thread->backoff = Time(0);
     if (thread->state == ThreadState::ready &&
-        (std::exchange(thread->polls, 0) > 0 || thread->was_preempted))
+        (std::exchange(thread->spin_count, 0) > 0 || thread->was_preempted))
       make_ready(*thread);
   }
   for (const auto& thread : node.threads)
@@ -440,9 +426,7 @@ std::uint64_t SignalSets::effective() const {
   return (pending | shared) & ~blocked & ~ignored & (caught | ~without_effect);
 }
 
-/// Emulates timerfd_settime, setitimer and alarm. The kernel's timer stays off until the alarm is
-/// due.
-void Tracer::set_alarm(TracedThread& thread, Registers& r) {
+std::int64_t Alarms::set(TracedThread& thread, Registers& r, Time now) {
   TracedNode& node = thread.node;
   const bool is_file = thread.syscall == SYS_timerfd_settime;
   const bool is_alarm = thread.syscall == SYS_alarm;
@@ -452,9 +436,8 @@ void Tracer::set_alarm(TracedThread& thread, Registers& r) {
   const Time first =
       is_alarm ? static_cast<std::int64_t>(r[0]) * 1s : read_time(thread.tid, setting + 16, unit);
   const Time interval = is_alarm ? Time(0) : read_time(thread.tid, setting, unit);
-  const Time now = clock_of(node);
 
-  const AlarmId id = {thread.pid, is_file ? static_cast<int>(r[0]) : -1};
+  const Id id = {thread.pid, is_file ? static_cast<int>(r[0]) : -1};
   Time left{0};
   Time old_interval{0};
   if (const auto old = alarms_.extract(id)) {
@@ -475,24 +458,16 @@ void Tracer::set_alarm(TracedThread& thread, Registers& r) {
     }
   }
   if (first > Time(0)) alarms_[id] = {&node, deadline, interval};
-  complete_call(thread, r, is_alarm ? (left + 1s - Time(1)) / 1s : 0);
+  return is_alarm ? (left + 1s - Time(1)) / 1s : 0;
 }
 
-void Tracer::fire_alarm(AlarmId id) {
+void Alarms::fire(Id id) {
+  const bool is_signal = id.second < 0;
+  if (is_signal) kill(id.first, SIGALRM);
   Alarm& alarm = alarms_.at(id);
-  TracedNode& node = *alarm.node;
-  wake_soon(node);
-  if (id.second < 0) {
-    ::kill(id.first, SIGALRM);
-    interrupt_parked(node);
-  } else if (!set_timer_file(id, Time(1))) {
-    alarms_.erase(id);
-    return;
-  }
-  if (alarm.interval > Time(0))
-    alarm.deadline += alarm.interval;
-  else
-    alarms_.erase(id);
+  alarm.deadline += alarm.interval;
+  const bool was_closed = !is_signal && !set_timer_file(id, Time(1));
+  if (was_closed || alarm.interval <= Time(0)) cancel(id);
 }
 
 }  // namespace eddy

@@ -23,8 +23,7 @@ class TracedLoop : public PollLoop {
 std::unique_ptr<TracedLoop> make_traced_loop(std::uint64_t seed, Latency lateness,
                                              bool power_fails);
 
-/// Returns why this program cannot run in a TracedLoop here and what to do instead, or "" if it
-/// can.
+/// Returns why this program cannot be traced here and what to do instead, or "" if it can.
 std::string why_not_traced(const std::string& bin);
 
 /// Returns why runs with the same seed may differ on this system, or "" if they cannot.

@@ -1,27 +1,10 @@
 #include "tests/eddy/cluster/traced/tracer.hpp"
 
 #include <fmt/format.h>
-#include <sys/shm.h>
 #include <sys/time.h>
-
-#include <ctime>
 
 namespace eddy {
 namespace {
-
-/// How often the tracer checks a thread that does not stop. The first checks of a thread that has
-/// busy-waited before come sooner, as it probably does so again.
-constexpr Time check_interval = 4ms;
-constexpr Time min_check_interval = 100us;
-
-/// The CPU time after which a node fails if all its threads do nothing but compute.
-constexpr Time max_cpu = 5s;
-/// How many instructions the tracer follows to find out whether a loop makes progress.
-constexpr int max_loop_steps = 3000;
-/// A thread that busy-waits is stopped for longer and longer, until it makes progress or its node
-/// receives input.
-constexpr Time min_backoff = 100us;
-constexpr Time max_backoff = 50ms;
 
 /// The virtual time that a thread takes between two stops, and to wake up.
 constexpr Time max_step = 2us;
@@ -50,21 +33,6 @@ void check_after(Time first) {
   setitimer(ITIMER_REAL, &timer, nullptr);
 }
 
-Time cpu_time(pid_t pid) {
-  clockid_t clock = {};
-  timespec used = {};
-  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &used);
-  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
-}
-
-/// The general and the floating-point registers.
-std::string register_state(pid_t tid) {
-  std::string floating(1024, '\0');
-  iovec data = {floating.data(), floating.size()};
-  ptrace(PTRACE_GETREGSET, tid, NT_PRFPREG, &data);
-  return bytes_of(get_registers(tid)) + floating;
-}
-
 std::string read_proc_file(int fd) {
   char text[512] = {};
   const ssize_t size = pread(fd, text, sizeof text, 0);
@@ -81,7 +49,7 @@ char state_letter(const TracedThread& thread) {
 /// Whether the thread is blocked, or has exited and waits for the rest of its process. A running
 /// thread also has state S while the kernel decides whether it must sleep; only /proc/TID/syscall
 /// tells the two apart.
-bool is_asleep(const TracedThread& thread) {
+bool is_blocked(const TracedThread& thread) {
   if (read_proc_file(thread.syscall_fd).starts_with("running")) return false;
   const char state = state_letter(thread);
   return state == 'S' || state == 'Z' || (state == 'D' && thread.in_vfork);
@@ -97,10 +65,6 @@ TracedNode::TracedNode(ProcessHost& its_host, Random seed)
   if (memory == reinterpret_cast<void*>(-1)) throw_errno("shmat");
   shmctl(page_id, IPC_RMID, nullptr);  // it is freed after the last detach
   page = static_cast<ClockPage*>(memory);
-}
-
-TracedNode::~TracedNode() {
-  shmdt(page);
 }
 
 Tracer::Tracer(std::uint64_t seed, Latency lateness, bool power_fails)
@@ -125,12 +89,10 @@ Tracer::~Tracer() {
 
 void Tracer::kill(TracedNode& node) {
   is_killing_ = true;
-  std::set<pid_t> pids;
-  for (const auto& thread : node.threads) pids.insert(thread->pid);
-  for (const pid_t pid : pids) ::kill(pid, SIGKILL);
+  for (const auto& thread : node.threads) ::kill(thread->pid, SIGKILL);
   for (const auto& thread : node.threads) set_state(*thread, ThreadState::running);
   while (!node.threads.empty())
-    if (!take_stop(0) && errno != EINTR) throw_errno("waitpid");
+    if (!handle_next_stop(0) && errno != EINTR) throw_errno("waitpid");
   is_killing_ = false;
 }
 
@@ -139,14 +101,17 @@ void Tracer::turn() {
   const Time timer = timers_.next_due().value_or(Time::max());
   for (Due due = find_due(); due.time <= timer && due.time < Time::max(); due = find_due()) {
     now_ = std::max(now_, due.time);
-    if (due.thread)
-      run_thread(*due.thread);
-    else if (due.alarm.first != 0)
-      fire_alarm(due.alarm);
-    else if (due.node->next_wake <= now_)
+    if (due.thread) {
+      on_deadline(*due.thread);
+    } else if (due.alarm) {
+      wake_soon(*due.node);
+      alarms_.fire(*due.alarm);
+      if (due.alarm->second < 0) interrupt_parked(*due.node);  // by SIGALRM
+    } else if (due.node->next_wake <= now_) {
       wake(*due.node);
-    settle();
-    if (due.thread || due.alarm.first != 0) continue;
+    }
+    wait_until_all_stopped();
+    if (due.thread || due.alarm) continue;
     due.node->next_read = Time::max();
     for (const int fd : ready_files(Time(0))) call_back(fd);
     return;
@@ -168,28 +133,28 @@ Tracer::Due Tracer::find_due() const {
     if (const Time time = node->clock.when(first->deadline); time < due.time)
       due = {time, node, first};
   }
-  for (const auto& [id, alarm] : alarms_)
+  for (const auto& [id, alarm] : alarms_.pending())
     if (const Time time = alarm.node->clock.when(alarm.deadline);
         time < due.time && !alarm.node->paused)
       due = {time, alarm.node, nullptr, id};
   return due;
 }
 
-void Tracer::run_thread(TracedThread& thread) {
+void Tracer::on_deadline(TracedThread& thread) {
   thread.deadline = thread.short_sleep = Time::max();
-  if (thread.state == ThreadState::ready) return resume(thread, Until::next_stop);
+  if (thread.state == ThreadState::ready) return start_step(thread, Until::next_stop);
   if (thread.state == ThreadState::parked) {
     update_disk(thread);
-    return unpark(thread, thread.futex ? -ETIMEDOUT : 0);
+    return unpark(thread, thread.syscall == SYS_futex ? -ETIMEDOUT : 0);
   }
   thread.timed_out = true;
-  if (!end_sleep(thread)) ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
+  if (!mark_running(thread)) ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
 }
 
 void Tracer::wake_soon(TracedNode& node) {
   // A read that has been woken must return now, or it might also return the next write.
   for (const auto& thread : node.threads)
-    if (thread->state == ThreadState::asleep && thread->stops_after_call)
+    if (thread->state == ThreadState::blocked && thread->stops_after_call)
       while (read_proc_file(thread->syscall_fd).starts_with("running")) sched_yield();
   node.next_wake = std::min(node.next_wake, now_ + node.random.between(Time(0), max_wake));
 }
@@ -199,54 +164,54 @@ void Tracer::wake(TracedNode& node) {
   node.next_wake = Time::max();
   const auto is_busy = [](const auto& thread) {
     return thread->state == ThreadState::ready ||
-           (thread->state == ThreadState::asleep && is_printing(*thread));
+           (thread->state == ThreadState::blocked && is_printing(*thread));
   };
   if (std::ranges::none_of(node.threads, is_busy)) node.prints = 0;
   for (std::size_t i = 0; i < node.threads.size(); ++i) {
     TracedThread& thread = *node.threads[i];
-    if (thread.state != ThreadState::asleep) continue;
-    if (!early_stops_.contains(thread.tid) && is_asleep(thread)) continue;
-    end_sleep(thread);
-    settle();
+    if (thread.state != ThreadState::blocked) continue;
+    if (!early_stops_.contains(thread.tid) && is_blocked(thread)) continue;
+    mark_running(thread);
+    wait_until_all_stopped();
   }
 }
 
 /// Returns whether the thread has stopped since it fell asleep.
-bool Tracer::end_sleep(TracedThread& thread) {
+bool Tracer::mark_running(TracedThread& thread) {
   set_state(thread, ThreadState::running);
   const auto stop = early_stops_.extract(thread.tid);
   if (stop) handle_stop(thread, stop.mapped());
   return !stop.empty();
 }
 
-/// Waits until no thread is running.
-void Tracer::settle() {
+void Tracer::wait_until_all_stopped() {
   while (!running_.empty()) {
     TracedThread& thread = *running_.front();
     if (thread.stops_after_call)
       sched_yield();
     else if (thread.busy_waits)
       check_after(std::clamp(thread.cpu_used, min_check_interval, check_interval));
-    if (take_stop(thread.stops_after_call ? WNOHANG : 0)) continue;
+    if (handle_next_stop(thread.stops_after_call ? WNOHANG : 0)) continue;
     if (!thread.stops_after_call && errno != EINTR) throw_errno("waitpid");
     if (is_interrupted() && !is_killing_) throw Interrupted();
-    if (!is_asleep(thread)) {
-      if (!thread.stops_after_call) check_running(thread);
-    } else if (!take_stop(WNOHANG)) {  // it is blocked, and has not just exited
-      set_state(thread, ThreadState::asleep);
+    if (is_blocked(thread)) {
+      if (!handle_next_stop(WNOHANG)) set_state(thread, ThreadState::blocked);  // unless it exited
+    } else if (!thread.stops_after_call && spin_detector_.charge_cpu(thread)) {
+      if (on_computing) on_computing(thread.node.host.id());
+      ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
     }
   }
 }
 
 /// Handles one stop, and returns whether there was one. A thread woken by the kernel may stop at
 /// any moment while another one runs. Its stop is deferred to wake(), to keep runs deterministic.
-bool Tracer::take_stop(int options) {
+bool Tracer::handle_next_stop(int options) {
   int status = 0;
   const pid_t tid = waitpid(-1, &status, __WALL | options);
   if (tid <= 0) return false;
   if (status >> 16 == PTRACE_EVENT_EXEC) follow_exec(tid);
   TracedThread* const thread = find_thread(tid);
-  if (thread && (thread->state != ThreadState::asleep || !WIFSTOPPED(status)))
+  if (thread && (thread->state != ThreadState::blocked || !WIFSTOPPED(status)))
     handle_stop(*thread, status);
   else if (WIFSTOPPED(status))
     early_stops_[tid] = status;
@@ -266,71 +231,6 @@ void Tracer::follow_exec(pid_t tid) {
   node.threads.back()->has_started = true;
 }
 
-/// Called periodically while a thread runs without stopping.
-void Tracer::check_running(TracedThread& thread) {
-  const Time cpu = cpu_time(thread.pid);
-  const Time used = cpu - std::exchange(cpu_at_last_check_, cpu);
-  const bool is_new = std::exchange(stops_at_last_check_, stops_) != stops_;
-  if (is_new || used < min_check_interval / 2) return;  // others may have had the processor
-  Time& slice = thread.node.time_slice;
-  const bool exhausts_slice = thread.cpu_used < slice && thread.cpu_used + used >= slice;
-  if (exhausts_slice && thread.node.threads.size() > 1) slice /= 4;
-  thread.cpu_used += used;
-  if (on_computing) on_computing(thread.node.host.id());
-  ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
-}
-
-/// Preempts a thread that busy-waits or has exhausted its time slice. Any other thread continues
-/// undisturbed, because the moment of this interrupt differs from run to run.
-void Tracer::handle_interrupt(TracedThread& thread) {
-  TracedNode& node = thread.node;
-  const bool reads_clock = std::exchange(thread.polls, node.page->polls) != node.page->polls;
-  if (thread.cpu_used == Time(0) || reads_clock) return let_run(thread);  // it will stop by itself
-  const bool all_compute =
-      std::ranges::all_of(node.threads, [](const auto& each) { return each->cpu_used > Time(0); });
-  if (all_compute && thread.cpu_used > max_cpu)
-    node.host.fail(FailureKind::endless_computation,
-                   fmt::format("computes without end: it used {} s of CPU time without a blocking "
-                               "system call (if it needs more, leave out --simulate)",
-                               max_cpu / 1s));
-  if (node.threads.size() == 1) return let_run(thread);
-  // A long computation must not take longer than in reality.
-  if (thread.cpu_used >= node.time_slice)
-    return preempt(thread, thread.cpu_used > check_interval ? check_interval : max_backoff);
-  if (thread.was_preempted && !all_compute)  // waiting does not use up the time slice
-    thread.cpu_used = std::min(thread.cpu_used, check_interval);
-  // Stepping is slow, so it needs a reason to suspect a loop.
-  const bool repeats = !thread.seen.insert(register_state(thread.tid)).second;
-  if (repeats || thread.busy_waits) return step_through_loop(thread);
-  let_run(thread);
-}
-
-/// Preempts the thread if its registers cycle through the same states, which means that it waits
-/// for another thread. It stops in the smallest of these states, so that runs are deterministic.
-void Tracer::step_through_loop(TracedThread& thread) {
-  ++stops_;  // the steps do not count as its CPU time
-  std::set<std::string> states;
-  for (int step = 1, last_new = 0; step <= max_loop_steps; ++step) {
-    ptrace(PTRACE_SINGLESTEP, thread.tid, 0, 0);
-    const int status = wait_for(thread.tid, __WALL);
-    if (!WIFSTOPPED(status) || status >> 8 != SIGTRAP) return handle_stop(thread, status);
-    const auto [state, is_new] = states.insert(register_state(thread.tid));
-    if (is_new) last_new = step;
-    if (step > 2 * last_new && state == states.begin()) return preempt(thread, max_backoff);
-  }
-  thread.busy_waits = thread.was_preempted = false;
-  thread.seen.clear();
-  let_run(thread);
-}
-
-void Tracer::preempt(TracedThread& thread, Time max_pause) {
-  thread.busy_waits = thread.was_preempted = true;
-  thread.node.nondeterminism = "busy-waited, or computed for long, until eddy preempted it";
-  ++stops_;  // the next process to run has a different CPU clock
-  thread.backoff = std::min(std::max(4 * thread.backoff, min_backoff), max_pause);
-  make_ready(thread, thread.backoff);
-}
-
 TracedThread* Tracer::find_thread(pid_t tid) const {
   const auto found = threads_.find(tid);
   return found == threads_.end() ? nullptr : found->second;
@@ -344,7 +244,7 @@ void Tracer::add_thread(TracedNode& node, pid_t tid, pid_t pid) {
   const std::string directory = fmt::format("/proc/{}/task/{}", pid, tid);
   thread.stat_fd = open((directory + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
   thread.syscall_fd = open((directory + "/syscall").c_str(), O_RDONLY | O_CLOEXEC);
-  end_sleep(thread);
+  mark_running(thread);
 }
 
 void Tracer::set_state(TracedThread& thread, ThreadState state) {
@@ -353,7 +253,7 @@ void Tracer::set_state(TracedThread& thread, ThreadState state) {
   thread.state = state;
 }
 
-Time Tracer::clock_of(const TracedNode& node) const {
+Time Tracer::advance_clock(const TracedNode& node) const {
   return Time(node.page->monotonic_ns =
                   std::max<std::int64_t>(node.page->monotonic_ns, node.clock.at(now_).count()));
 }
@@ -362,8 +262,8 @@ void Tracer::make_ready(TracedThread& thread, Time delay) {
   TracedNode& node = thread.node;
   set_state(thread, ThreadState::ready);
   thread.file_calls = 0;
-  thread.deadline = clock_of(node) + delay + node.random.between(Time(0), max_step) +
-                    thread.polls * Time(ClockPage::clock_read_ns);
+  thread.deadline = advance_clock(node) + delay + node.random.between(Time(0), max_step) +
+                    thread.spin_count * Time(ClockPage::clock_read_ns);
   if (thread.syscall == SYS_write && node.random.below(writes_per_preemption) == 0)
     thread.deadline += node.random.between(Time(0), max_preemption);
   if (node.prints <= max_fast_prints || !is_printing(thread)) return;
@@ -371,7 +271,7 @@ void Tracer::make_ready(TracedThread& thread, Time delay) {
   node.was_slowed_down = true;
 }
 
-void Tracer::resume(TracedThread& thread, Until until) {
+void Tracer::start_step(TracedThread& thread, Until until) {
   TracedNode& node = thread.node;
   if (thread.cpu_used == Time(0)) {  // otherwise it was preempted, and made no call
     if (thread.syscall == SYS_write && until == Until::next_stop)
@@ -382,40 +282,34 @@ void Tracer::resume(TracedThread& thread, Until until) {
       node.next_wake = std::min(node.next_wake, now_ + max_unnoticed_wake);
   }
   end_short_sleeps(node);
-  clock_of(node);
-  node.page->polls = thread.polls;
+  advance_clock(node);
+  node.page->spin_count = thread.spin_count;
   thread.stops_after_call = until == Until::end_of_syscall;
   set_state(thread, ThreadState::running);
-  let_run(thread);
+  ptrace_continue(thread);
 }
 
-/// While the rest of a node is idle, a thread that polls for work would find none. So its sleeps
-/// last at least 1 ms, and back off if it only repeats a tiny nanosleep(2), as Go's monitor thread
-/// does. This function restores their real length when there is input or another thread runs.
+/// Restores the requested length of stretched sleeps. emulate_sleep() stretches those under 1 ms
+/// while the node is idle, because polling threads such as Go's sysmon would dominate the run.
 void Tracer::end_short_sleeps(TracedNode& node) {
   for (const auto& thread : node.threads) {
     if (thread->short_sleep == Time::max()) continue;
-    thread->deadline = std::max(std::exchange(thread->short_sleep, Time::max()), clock_of(node));
+    thread->deadline =
+        std::max(std::exchange(thread->short_sleep, Time::max()), advance_clock(node));
     thread->idle_sleep = Time(0);
   }
-}
-
-void Tracer::let_run(TracedThread& thread) {
-  const auto request = thread.stops_after_call ? PTRACE_SYSCALL : PTRACE_CONT;
-  ptrace(request, thread.tid, 0, std::exchange(thread.signal, 0));
 }
 
 void Tracer::handle_stop(TracedThread& thread, int status) {
   TracedNode& node = thread.node;
   const pid_t tid = thread.tid;
-  if (status >> 16 == PTRACE_EVENT_STOP && std::exchange(thread.has_started, true))
-    return handle_interrupt(thread);
-  if (!thread.stops_after_call) thread.polls = node.page->polls;
-  ++stops_;
-  if (thread.was_preempted && status >> 16 == PTRACE_EVENT_SECCOMP) thread.backoff = Time(0);
-  thread.was_preempted = false;
-  thread.cpu_used = Time(0);
-  thread.seen.clear();
+  if (status >> 16 == PTRACE_EVENT_STOP && std::exchange(thread.has_started, true)) {
+    const auto [pause, stop] = spin_detector_.on_interrupt(thread);
+    if (stop) return handle_stop(thread, *stop);
+    return pause > Time(0) ? make_ready(thread, pause) : ptrace_continue(thread);
+  }
+  if (!thread.stops_after_call) thread.spin_count = node.page->spin_count;
+  spin_detector_.on_stop(thread, status >> 16 == PTRACE_EVENT_SECCOMP);
   if (WIFEXITED(status) || WIFSIGNALED(status)) return handle_end(thread, status);
 
   const int signal = WSTOPSIG(status);
@@ -444,10 +338,10 @@ void Tracer::handle_stop(TracedThread& thread, int status) {
       thread.in_vfork = status >> 16 == PTRACE_EVENT_VFORK;
       set_state(thread, ThreadState::ready);
       add_thread(node, child_tid, is_thread ? thread.pid : child_tid);
-      settle();
-      return thread.in_vfork ? resume(thread, Until::end_of_syscall) : make_ready(thread);
+      wait_until_all_stopped();
+      return thread.in_vfork ? start_step(thread, Until::end_of_syscall) : make_ready(thread);
     }
-    case PTRACE_EVENT_STOP:  // it is new
+    case PTRACE_EVENT_STOP:  // first stop of a new thread
       return make_ready(thread);
     default:
       return signal == (SIGTRAP | 0x80) ? end_syscall(thread) : handle_signal(thread, signal);
@@ -471,9 +365,9 @@ void Tracer::handle_signal(TracedThread& thread, int signal) {
 void Tracer::run_to_exit(TracedThread& thread) {
   const pid_t pid = thread.pid;
   thread.stops_after_call = false;
-  let_run(thread);
+  ptrace_continue(thread);
   while (find_thread(pid))  // the first thread's exit is reported last
-    if (!take_stop(0) && errno != EINTR) throw_errno("waitpid");
+    if (!handle_next_stop(0) && errno != EINTR) throw_errno("waitpid");
 }
 
 void Tracer::handle_end(TracedThread& thread, int status) {
@@ -483,15 +377,14 @@ void Tracer::handle_end(TracedThread& thread, int status) {
   if (tid == node.pid) node.status = status;
   remove_thread(thread);
   wake_soon(node);
-  find_killed(node);
+  mark_killed_threads(node);
   if (!is_process) return;
-  std::erase_if(alarms_, [&](const auto& entry) { return entry.first.first == tid; });
+  alarms_.cancel_all(tid);
   interrupt_parked(node);  // by SIGCHLD
 }
 
-/// Marks stopped threads as running if they were killed with their process, so that settle()
-/// collects their exits.
-void Tracer::find_killed(TracedNode& node) {
+/// Marks stopped threads that were killed with their process as running, to collect their exits.
+void Tracer::mark_killed_threads(TracedNode& node) {
   for (const auto& thread : node.threads)
     if ((thread->state == ThreadState::parked || thread->state == ThreadState::ready) &&
         state_letter(*thread) != 't')
@@ -502,7 +395,7 @@ void Tracer::remove_thread(TracedThread& thread) {
   set_state(thread, ThreadState::ready);
   close(thread.stat_fd);
   close(thread.syscall_fd);
-  std::erase(futex_waiters_, &thread);
+  futexes_.remove(thread);
   early_stops_.erase(thread.tid);
   threads_.erase(thread.tid);
   std::erase_if(thread.node.threads, [&](const auto& each) { return each.get() == &thread; });

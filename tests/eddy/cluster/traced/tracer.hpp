@@ -1,6 +1,7 @@
 #pragma once
 
 #include <sched.h>
+#include <sys/shm.h>
 
 #include <cstdint>
 #include <map>
@@ -23,7 +24,7 @@ namespace eddy {
 struct ClockPage {
   std::int64_t monotonic_ns = 0;
   std::int64_t wall_offset_ns = 0;  ///< wall clock minus monotonic clock
-  std::int64_t polls = 0;           ///< of the running thread; see TracedThread::polls
+  std::int64_t spin_count = 0;      ///< of the running thread; see TracedThread::spin_count
 
   /// After this many clock reads in a row, the clock's code calls the tracer (launch.cpp).
   static constexpr std::int64_t reads_per_call = 100;
@@ -50,7 +51,7 @@ struct TracedThread;
 /// A node's processes and their threads.
 struct TracedNode {
   TracedNode(ProcessHost& its_host, Random seed);
-  ~TracedNode();
+  ~TracedNode() { shmdt(page); }
 
   /// Calls `use` if the node has a disk, and turns its errors into a NodeFailure.
   void use_disk(const std::function<void(Disk&)>& use) const;
@@ -87,12 +88,15 @@ struct TracedNode {
   bool was_slowed_down = false;  ///< because it printed too much
 };
 
-enum class ThreadState {
-  running,
-  asleep,  ///< blocked in the kernel
-  parked,  ///< stopped at a wait that the tracer emulates
-  ready    ///< stopped until its deadline
-};
+/// A thread is `running` when it starts and when it is killed. The other transitions are:
+/// - running -> ready: it stops, and resumes at its deadline (make_ready);
+/// - running -> parked: it stops at a wait that the tracer emulates (begin_syscall);
+/// - running -> blocked: it sleeps in the kernel (wait_until_all_stopped);
+/// - ready -> running: its deadline has come (on_deadline);
+/// - parked -> ready: a deadline, wake-up, signal or input ends the wait (unpark, offer_input);
+/// - parked -> running: a signal interrupts its read of standard input (interrupt_parked);
+/// - blocked -> running: the kernel has woken it, or its deadline has come (mark_running).
+enum class ThreadState { running, ready, parked, blocked };
 
 struct TracedThread {
   TracedNode& node;
@@ -107,6 +111,8 @@ struct TracedThread {
   bool rewritten = false;         ///< the call's timeout was removed
   bool timed_out = false;         ///< that call has reached its deadline
   bool in_vfork = false;
+  bool has_started = false;
+  int file_calls = 0;   ///< consecutive ones that took no virtual time
   int stat_fd = -1;     ///< /proc/TID/stat
   int syscall_fd = -1;  ///< /proc/TID/syscall
 
@@ -116,19 +122,78 @@ struct TracedThread {
   Time short_sleep = Time::max();           ///< see Tracer::end_short_sleeps()
   Time idle_sleep{0};                       ///< how long that sleep may last
 
-  std::uint64_t futex = 0;  ///< address of the futex that it is parked on, or 0
+  std::uint64_t futex = 0;  ///< address of the futex that it last waited on
   std::uint32_t futex_bits = 0;
   /// Counts consecutive calls that only read the clock or the process id, poll files, or yield.
-  std::int64_t polls = 0;
+  std::int64_t spin_count = 0;
 
-  bool has_started = false;
+  // For SpinDetector. The last three fields are reset at each stop.
   bool busy_waits = false;  ///< its last long run ended in preemption
   Time backoff{0};          ///< how long that preemption lasted
-  int file_calls = 0;       ///< consecutive ones that took no virtual time
-  // Since its last stop:
   bool was_preempted = false;
   Time cpu_used{0};
-  std::set<std::string> seen = {};  ///< its registers at each check
+  std::set<std::string> sampled_registers = {};  ///< its registers at each check
+};
+
+/// Emulates timerfd_settime, setitimer and alarm. The kernel's timer is off until the alarm fires.
+class Alarms {
+ public:
+  using Id = std::pair<pid_t, int>;  ///< the process and its timerfd, or -1 for SIGALRM
+  struct Alarm {
+    TracedNode* node = nullptr;
+    Time deadline{0};  ///< by the node's monotonic clock
+    Time interval{0};
+  };
+
+  /// Returns the result of the thread's system call.
+  std::int64_t set(TracedThread& thread, Registers& registers, Time now);
+  void fire(Id id);
+  void cancel(Id id) { alarms_.erase(id); }
+  void cancel_all(pid_t pid) {
+    std::erase_if(alarms_, [&](const auto& entry) { return entry.first.first == pid; });
+  }
+  const std::map<Id, Alarm>& pending() const { return alarms_; }
+
+ private:
+  std::map<Id, Alarm> alarms_;
+};
+
+/// Emulates futexes within one process, as the kernel would not report which threads it woke.
+class Futexes {
+ public:
+  /// Returns the call's result, or nullopt if the thread must wait. `wake` must remove() a waiter.
+  std::optional<std::int64_t> emulate(TracedThread& thread, Registers& registers, bool has_expired,
+                                      const std::function<void(TracedThread&)>& wake);
+  void remove(TracedThread& thread) { std::erase(waiters_, &thread); }
+
+ private:
+  std::vector<TracedThread*> waiters_;  ///< in order of arrival
+};
+
+/// How often the tracer checks a thread that does not stop. The first checks of a thread that has
+/// busy-waited before come sooner, as it probably does so again.
+constexpr Time check_interval = 4ms;
+constexpr Time min_check_interval = 100us;
+
+/// Decides when to preempt a thread that runs without making system calls.
+class SpinDetector {
+ public:
+  struct Outcome {
+    Time pause{0};                 ///< how long to preempt the thread; 0 lets it continue
+    std::optional<int> stop = {};  ///< its wait status, if it has reached another stop
+  };
+
+  /// Call at each check of a running thread. If it returns true, interrupt the thread.
+  bool charge_cpu(TracedThread& thread);
+  Outcome on_interrupt(TracedThread& thread);
+  void on_stop(TracedThread& thread, bool enters_syscall);
+
+ private:
+  Outcome step_through_loop(TracedThread& thread);
+  Outcome preempt(TracedThread& thread, Time max_pause);
+
+  Time cpu_at_last_check_{0};
+  bool was_stopped_ = false;  ///< a thread has stopped since the last check
 };
 
 /// Runs processes in virtual time, using ptrace(2). A thread stops at every system call that reads
@@ -150,8 +215,7 @@ class Tracer : public TracedLoop {
   void add(TracedNode& node) { nodes_.push_back(&node); }
   void remove(TracedNode& node) { std::erase(nodes_, &node); }
 
-  /// Like fork(). The child runs in the directory, has the environment for the program, and is
-  /// traced.
+  /// Like fork(), but the child is traced, in the node's directory and with a clean environment.
   pid_t fork_process(TracedNode& node, const std::string& program);
   /// Call when the node has new input.
   void offer_input(TracedNode& node);
@@ -161,71 +225,51 @@ class Tracer : public TracedLoop {
   void kill(TracedNode& node);
 
  private:
-  /// A timerfd, or the SIGALRM of a process.
-  struct Alarm {
-    TracedNode* node = nullptr;
-    Time deadline{0};  ///< by the node's monotonic clock
-    Time interval{0};
-  };
-  using AlarmId = std::pair<pid_t, int>;  ///< the process and its descriptor, or -1
-
   /// The next event: `thread` resumes, or `alarm` fires. If neither is set, the tracer checks the
   /// node for woken threads and reads its output.
   struct Due {
     Time time = Time::max();
     TracedNode* node = nullptr;
     TracedThread* thread = nullptr;
-    AlarmId alarm = {};
+    std::optional<Alarms::Id> alarm = {};
   };
 
   void turn() override;
   Due find_due() const;
-  void run_thread(TracedThread& thread);
+  void on_deadline(TracedThread& thread);
   void wake(TracedNode& node);
-  bool end_sleep(TracedThread& thread);
-  void settle();
-  bool take_stop(int options);
-  void check_running(TracedThread& thread);
-  void handle_interrupt(TracedThread& thread);
-  void step_through_loop(TracedThread& thread);
-  void preempt(TracedThread& thread, Time max_pause);
+  bool mark_running(TracedThread& thread);
+  void wait_until_all_stopped();
+  bool handle_next_stop(int options);
   void follow_exec(pid_t tid);
+  void prepare_program(TracedThread& thread);
   void handle_stop(TracedThread& thread, int status);
   void handle_signal(TracedThread& thread, int signal);
   void run_to_exit(TracedThread& thread);
   void handle_end(TracedThread& thread, int status);
-  void find_killed(TracedNode& node);
+  void mark_killed_threads(TracedNode& node);
 
   enum class Until { next_stop, end_of_syscall };
-  void resume(TracedThread& thread, Until until);
-  void let_run(TracedThread& thread);
+  void start_step(TracedThread& thread, Until until);
   void make_ready(TracedThread& thread, Time delay = Time(0));
   void end_short_sleeps(TracedNode& node);
   void set_state(TracedThread& thread, ThreadState state);
   /// Advances the node's monotonic clock to now(), and returns it.
-  Time clock_of(const TracedNode& node) const;
+  Time advance_clock(const TracedNode& node) const;
   TracedThread* find_thread(pid_t tid) const;
   void add_thread(TracedNode& node, pid_t tid, pid_t pid);
   void remove_thread(TracedThread& thread);
 
-  // launch.cpp
-  void prepare_program(TracedThread& thread);
-
-  // syscalls.cpp
+  // System calls.
   void begin_syscall(TracedThread& thread);
   void end_syscall(TracedThread& thread);
   void pass_to_kernel(TracedThread& thread, Registers& registers, Time now, std::int64_t next_poll);
   void emulate_sleep(TracedThread& thread, Registers& registers, Time now);
   void complete_call(TracedThread& thread, Registers& registers, std::int64_t result);
-  void emulate_futex(TracedThread& thread, Registers& registers, Time end);
-  void set_alarm(TracedThread& thread, Registers& registers);
-  void fire_alarm(AlarmId id);
   void park(TracedThread& thread, const Registers& registers, Time end);
   void unpark(TracedThread& thread, std::int64_t result);
   void interrupt_parked(TracedNode& node);
   Time add_jitter(TracedNode& node, Time end);
-
-  // file_calls.cpp
   bool begin_file_call(TracedThread& thread, Registers& registers);  ///< true if handled
   void update_disk(TracedThread& thread);                            ///< when a system call returns
 
@@ -240,16 +284,18 @@ class Tracer : public TracedLoop {
   /// Stops to handle later: those of new threads whose creation has not been reported yet, and
   /// those of threads that the kernel woke while another one ran.
   std::map<pid_t, int> early_stops_;
-  std::map<AlarmId, Alarm> alarms_;
   /// SO_RCVTIMEO and SO_SNDTIMEO of sockets, which are named as in /proc/PID/fd.
   std::map<std::pair<std::string, std::uint64_t>, Time> socket_timeouts_;
-  std::vector<TracedThread*> futex_waiters_;  ///< in order of arrival
-
+  Alarms alarms_;
+  Futexes futexes_;
+  SpinDetector spin_detector_;
   bool is_killing_ = false;  ///< kill() is running; ignore interrupts
-  std::uint64_t stops_ = 0;
-  std::uint64_t stops_at_last_check_ = 0;
-  Time cpu_at_last_check_{0};
 };
+
+inline void ptrace_continue(TracedThread& thread) {
+  const auto request = thread.stops_after_call ? PTRACE_SYSCALL : PTRACE_CONT;
+  ptrace(request, thread.tid, 0, std::exchange(thread.signal, 0));
+}
 
 inline std::string fd_path(const TracedThread& thread, std::uint64_t fd) {
   return "/proc/" + std::to_string(thread.tid) + "/fd/" + std::to_string(fd);
@@ -262,6 +308,16 @@ inline std::string file_of(const TracedThread& thread, std::uint64_t fd) {
 }
 
 using Syscalls = std::vector<std::uint64_t>;
+const Syscalls signalling_calls = {SYS_kill,   SYS_rt_sigqueueinfo,
+                                   SYS_tkill,  SYS_rt_tgsigqueueinfo,
+                                   SYS_tgkill, SYS_pidfd_send_signal};
+// These wait for a socket, which may have a timeout.
+const Syscalls sending_calls = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_connect};
+const Syscalls receiving_calls = {SYS_read,    SYS_readv,  SYS_recvfrom,
+                                  SYS_recvmsg, SYS_accept, SYS_accept4};
+// These wait for files, and return 0 after their timeout.
+const Syscalls polling_calls = {SYS_poll,       SYS_ppoll,       SYS_select,      SYS_pselect6,
+                                SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2};
 /// With write(), writev() and shared mappings, these are all the ways to change an open file.
 const Syscalls file_changing_calls = {SYS_pwrite64,  SYS_pwritev,        SYS_pwritev2,
                                       SYS_ftruncate, SYS_fallocate,      SYS_sendfile,

@@ -1,0 +1,105 @@
+#include <fmt/format.h>
+
+#include "tests/eddy/cluster/traced/tracer.hpp"
+
+namespace eddy {
+namespace {
+
+/// The CPU time after which a node fails if all its threads do nothing but compute.
+constexpr Time max_cpu = 5s;
+/// How many instructions the tracer follows to find out whether a loop makes progress.
+constexpr int max_loop_steps = 3000;
+/// A thread that busy-waits is stopped for longer and longer, until it makes progress or its node
+/// receives input.
+constexpr Time min_backoff = 100us;
+constexpr Time max_backoff = 50ms;
+
+Time cpu_time(pid_t pid) {
+  clockid_t clock = {};
+  timespec used = {};
+  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &used);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
+}
+
+/// The general and the floating-point registers.
+std::string register_state(pid_t tid) {
+  std::string floating(1024, '\0');
+  iovec data = {floating.data(), floating.size()};
+  ptrace(PTRACE_GETREGSET, tid, NT_PRFPREG, &data);
+  return bytes_of(get_registers(tid)) + floating;
+}
+
+}  // namespace
+
+bool SpinDetector::charge_cpu(TracedThread& thread) {
+  const Time cpu = cpu_time(thread.pid);
+  const Time used = cpu - std::exchange(cpu_at_last_check_, cpu);
+  if (std::exchange(was_stopped_, false)) return false;
+  if (used < min_check_interval / 2) return false;  // others may have had the processor
+  Time& slice = thread.node.time_slice;
+  const bool exhausts_slice = thread.cpu_used < slice && thread.cpu_used + used >= slice;
+  if (exhausts_slice && thread.node.threads.size() > 1) slice /= 4;
+  thread.cpu_used += used;
+  return true;
+}
+
+void SpinDetector::on_stop(TracedThread& thread, bool enters_syscall) {
+  was_stopped_ = true;
+  if (std::exchange(thread.was_preempted, false) && enters_syscall) thread.backoff = Time(0);
+  thread.cpu_used = Time(0);
+  thread.sampled_registers.clear();
+}
+
+/// Preempts a thread that busy-waits or has exhausted its time slice. Any other thread continues
+/// undisturbed, because the moment of this interrupt differs from run to run.
+SpinDetector::Outcome SpinDetector::on_interrupt(TracedThread& thread) {
+  TracedNode& node = thread.node;
+  const bool reads_clock =
+      std::exchange(thread.spin_count, node.page->spin_count) != node.page->spin_count;
+  if (thread.cpu_used == Time(0) || reads_clock) return {};  // it will stop by itself
+  const bool all_compute =
+      std::ranges::all_of(node.threads, [](const auto& t) { return t->cpu_used > Time(0); });
+  if (all_compute && thread.cpu_used > max_cpu)
+    node.host.fail(FailureKind::endless_computation,
+                   fmt::format("computes without end: it used {} s of CPU time without a blocking "
+                               "system call (if it needs more, leave out --simulate)",
+                               max_cpu / 1s));
+  if (node.threads.size() == 1) return {};
+  // Keep the pause short, so that a long computation is not slower in virtual than in real time.
+  if (thread.cpu_used >= node.time_slice)
+    return preempt(thread, thread.cpu_used > check_interval ? check_interval : max_backoff);
+  if (thread.was_preempted && !all_compute)  // waiting does not use up the time slice
+    thread.cpu_used = std::min(thread.cpu_used, check_interval);
+  // Stepping is slow, so it needs a reason to suspect a loop.
+  const bool repeats = !thread.sampled_registers.insert(register_state(thread.tid)).second;
+  if (repeats || thread.busy_waits) return step_through_loop(thread);
+  return {};
+}
+
+/// Preempts the thread if its registers cycle through the same states, which means that it waits
+/// for another thread. It stops in the smallest of these states, so that runs are deterministic.
+SpinDetector::Outcome SpinDetector::step_through_loop(TracedThread& thread) {
+  was_stopped_ = true;  // the steps do not count as its CPU time
+  std::set<std::string> states;
+  for (int step = 1, last_new = 0; step <= max_loop_steps; ++step) {
+    ptrace(PTRACE_SINGLESTEP, thread.tid, 0, 0);
+    const int status = wait_for(thread.tid, __WALL);
+    if (!WIFSTOPPED(status) || status >> 8 != SIGTRAP) return {.stop = status};
+    const auto [state, is_new] = states.insert(register_state(thread.tid));
+    if (is_new) last_new = step;
+    if (step > 2 * last_new && state == states.begin()) return preempt(thread, max_backoff);
+  }
+  thread.busy_waits = thread.was_preempted = false;
+  thread.sampled_registers.clear();
+  return {};
+}
+
+SpinDetector::Outcome SpinDetector::preempt(TracedThread& thread, Time max_pause) {
+  thread.busy_waits = thread.was_preempted = true;
+  thread.node.nondeterminism = "busy-waited, or computed for long, until eddy preempted it";
+  was_stopped_ = true;  // the next process to run has a different CPU clock
+  thread.backoff = std::min(std::max(4 * thread.backoff, min_backoff), max_pause);
+  return {.pause = thread.backoff};
+}
+
+}  // namespace eddy
