@@ -158,7 +158,7 @@ void run_command(const std::string& command) {
   while (!shell.has_exited() && !is_interrupted()) std::this_thread::sleep_for(20ms);
   if (!is_interrupted()) return;
   shell.send_signal(SIGTERM);
-  shell.end(cleanup_period);
+  shell.terminate(cleanup_period);
   throw Interrupted();
 }
 

@@ -31,7 +31,7 @@ inline double exponential(Random& random) {
 
 /// A random delay, such as a message's latency or a late wake-up.
 struct Latency {
-  /// The mean itself, anything from 0 to twice the mean, or an exponential distribution.
+  /// constant: always the mean. uniform: from 0 to twice the mean.
   enum class Distribution { constant, uniform, exponential };
 
   Time mean{0};

@@ -87,7 +87,7 @@ void Cluster::pause(const std::string& id) {
   Member& member = members_.at(id);
   if (member.state == NodeState::dead) return;
   member.host->pause();
-  // `init` must not be lost.
+  // A paused node may lose messages, so keep its status `up` until `init` has been delivered.
   if (member.state != NodeState::starting) network_.set_status(id, Network::Status::paused);
   loop_.cancel(member.init_timeout);
 }
@@ -134,15 +134,14 @@ void Cluster::handle_input(Member& member, const Message& message) {
   if (!is_init && (member.state == NodeState::starting || member.state == NodeState::replied))
     return member.waiting.push_back(message);
   member.host->deliver(message);
-  if (!is_init || member.state != NodeState::starting)
-    return;  // a simulated node has replied already
+  if (!is_init || member.state != NodeState::starting) return;  // it may have replied already
   member.state = NodeState::initializing;
   deliver_waiting(member);  // the node may need replies from others before it can reply
 }
 
 void Cluster::handle_output(const std::string& id, Message message) {
   Member& member = members_.at(id);
-  if (member.silenced || should_ignore(id, message)) return;
+  if (member.silenced || silence_if_misbehaving(id, message)) return;
   if (!member.awaits_init_ok() && message.dest == init_client) {
     member.sent_init_ok_twice = true;
     return;
@@ -199,9 +198,8 @@ void Cluster::check_for_flood(const std::string& id, const Message& message) {
   flood_sample_size_ = 0;
 }
 
-/// Silences the node if Maelstrom would stop listening to it after this message, and returns true
-/// if so.
-bool Cluster::should_ignore(const std::string& id, const Message& message) {
+/// Silences the node, and returns true, if Maelstrom would stop listening to it after this message.
+bool Cluster::silence_if_misbehaving(const std::string& id, const Message& message) {
   Member& member = members_.at(id);
   const Time now = loop_.now();
   const auto silence = [&](const std::string& mistake, const std::string& advice) {

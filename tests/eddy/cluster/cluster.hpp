@@ -95,7 +95,7 @@ class Cluster {
   void handle_output(const std::string& id, Message message);
   void check_for_flood(const std::string& id, const Message& message);
   void handle_init_reply(const Message& reply);
-  bool should_ignore(const std::string& id, const Message& message);
+  bool silence_if_misbehaving(const std::string& id, const Message& message);
   void deliver_waiting(Member& member);
   [[noreturn]] void fail_init(const std::string& id);
   [[noreturn]] void fail(FailureKind kind, const std::string& id, const std::string& cause,

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cmath>
 #include <functional>
 #include <map>
 #include <stdexcept>
@@ -16,20 +15,6 @@ using glomers::TimerId;
 using std::chrono_literals::operator""s;
 using std::chrono_literals::operator""ms;
 using std::chrono_literals::operator""us;
-
-/// Thrown by EventLoop::run() after a signal (catch_interrupts()).
-struct Interrupted : std::runtime_error {
-  Interrupted() : std::runtime_error("interrupted") {}
-};
-
-/// Installs signal handlers. The first SIGINT, SIGTERM or SIGHUP makes EventLoop::run() throw
-/// Interrupted, so that eddy can stop the nodes and write the results. A later one kills the
-/// process.
-void catch_interrupts();
-/// Returns whether one of these signals has arrived.
-bool is_interrupted();
-/// Returns and clears the interrupt flag, so that EventLoop::run() can continue.
-bool clear_interrupt();
 
 /// All of a test runs in the callbacks of one EventLoop, one at a time, so the same code works in
 /// real and in virtual time.
@@ -63,7 +48,7 @@ class EventLoop {
 
  protected:
   /// Runs the callbacks that are due next.
-  virtual void turn() = 0;
+  virtual void run_once() = 0;
   /// Returns when the next timer is due. Throws std::logic_error if there is none.
   Time next_timer() const;
 
@@ -81,7 +66,7 @@ class VirtualLoop : public EventLoop {
   Time now() const override { return now_; }
 
  protected:
-  void turn() override;
+  void run_once() override;
 
  private:
   Time now_{0};
@@ -101,7 +86,7 @@ class PollLoop : public EventLoop {
  protected:
   /// Waits up to `max_wait`, and returns the ready descriptors in ascending order.
   std::vector<int> ready_files(Time max_wait) const;
-  void call_back(int fd);
+  void dispatch(int fd);
 
  private:
   struct Watch {
@@ -117,38 +102,7 @@ class RealLoop : public PollLoop {
   Time now() const override;
 
  protected:
-  void turn() override;
-};
-
-/// The wall-clock time at time 0: 2026-01-01T00:00:00Z. Runs must not depend on the real date.
-constexpr Time first_wall_clock = std::chrono::seconds(1767225600);
-/// After a restart a node's wall clock may be wrong by this much.
-constexpr Time max_wall_clock_step = std::chrono::seconds(10);
-
-/// A node's clock in virtual time. It may run too fast or too slow.
-class SkewedClock {
- public:
-  /// Converts true time to the time on this clock.
-  Time at(Time now) const { return shown_then_ + scaled(now - set_at_, rate_); }
-
-  /// Converts the time on this clock to true time.
-  Time when(Time shown) const { return set_at_ + scaled(shown - shown_then_, 1 / rate_); }
-
-  /// A rate of 1 is correct.
-  void set_rate(double rate, Time now) {
-    shown_then_ = at(now);
-    set_at_ = now;
-    rate_ = rate;
-  }
-
- private:
-  static Time scaled(Time span, double factor) {
-    return Time(std::llround(static_cast<double>(span.count()) * factor));
-  }
-
-  double rate_ = 1;
-  Time set_at_{0};      ///< true time when the rate was set
-  Time shown_then_{0};  ///< time on this clock when the rate was set
+  void run_once() override;
 };
 
 }  // namespace eddy

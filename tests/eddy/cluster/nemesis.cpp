@@ -6,15 +6,16 @@
 namespace eddy {
 namespace {
 
-/// A node cannot tell how long a request has waited for it. After a longer pause, or a longer
-/// downtime followed by a pause, it would reply to clients that have left.
+/// Upper bounds for targeted faults. After a longer outage a node would reply to clients that have
+/// timed out, since it cannot tell how old a request is.
 constexpr Time max_targeted_pause = 3s;
 constexpr Time max_targeted_downtime = 1s;
 
-/// If nodes have sent each other nothing for this long, messages to services and clients count.
+/// After this long without messages between nodes, those to services and clients trigger faults.
 constexpr Time max_peer_silence = 3s;
 
-constexpr Time silence_before_news = 300ms;
+/// A message is novel if its sender has sent none of its type for this long.
+constexpr Time min_novel_silence = 300ms;
 
 std::size_t majority(std::size_t count) {
   return count / 2 + 1;
@@ -102,33 +103,30 @@ Fault stall_links(const FaultTarget& target, Random& random) {
           [=] { target.network.end_stall(); }};
 }
 
-/// Sets a field of LinkFaults until the fault ends.
+/// Sets a field of LinkFaults until the fault ends. `value` is for the history.
 template <class T>
 Fault set_until_healed(T& field, T setting, const Json& value) {
   field = std::move(setting);
   return {value, [&field] { field = T(); }};
 }
 
-Fault set_probability(double& field, double probability) {
-  return set_until_healed(field, probability, probability);
-}
-
 Fault lose_messages(const FaultTarget& target, Random&) {
-  return set_probability(target.network.faults().loss, target.p_loss);
+  return set_until_healed(target.network.faults().loss, target.p_loss, target.p_loss);
 }
 
 Fault duplicate_messages(const FaultTarget& target, Random&) {
-  return set_probability(target.network.faults().duplicate, target.p_duplicate);
+  return set_until_healed(target.network.faults().duplicate, target.p_duplicate,
+                          target.p_duplicate);
 }
 
 Fault reorder_messages(const FaultTarget& target, Random&) {
-  return set_probability(target.network.faults().reorder, 0.1);
+  return set_until_healed(target.network.faults().reorder, 0.1, 0.1);
 }
 
 Fault hold_messages(const FaultTarget& target, Random& random) {
   constexpr double probabilities[] = {0.1, 0.3, 0.6};
   const double probability = probabilities[random.below(std::size(probabilities))];
-  return set_probability(target.network.faults().hold, probability);
+  return set_until_healed(target.network.faults().hold, probability, probability);
 }
 
 /// Slows down one link, or all links of a node.
@@ -295,15 +293,15 @@ void TargetedNemesis::start(const std::vector<std::string>& faults) {
   for (const std::string& name : fault_names()) {
     ++seed;
     if (!contains(faults, name) || fault_kind(name).has(FaultKind::permanent)) continue;
-    AimedFault& fault = faults_.emplace_back(AimedFault{fault_kind(name), Random(seed)});
-    fault.max_wait_for_news = 2 * static_cast<int>(fault.random.below(3)) * interval_;
+    TargetedFault& fault = faults_.emplace_back(TargetedFault{fault_kind(name), Random(seed)});
+    fault.max_novel_wait = 2 * static_cast<int>(fault.random.below(3)) * interval_;
     wait(fault);
   }
 }
 
 void TargetedNemesis::stop() {
   is_stopped_ = true;
-  for (AimedFault& fault : faults_) reset(fault);
+  for (TargetedFault& fault : faults_) reset(fault);
 }
 
 void TargetedNemesis::observe(const NetworkEvent& event) {
@@ -313,26 +311,26 @@ void TargetedNemesis::observe(const NetworkEvent& event) {
   if (!contains(nodes, sender)) return;
   if (contains(nodes, event.message.dest)) {
     Time& last = last_sent_[{sender, std::string(type_of(event.message.body))}];
-    if (event.time > std::exchange(last, event.time) + silence_before_news) on_news(sender);
+    if (event.time > std::exchange(last, event.time) + min_novel_silence) on_novel_message(sender);
     for (auto& [node, count] : activity_) count *= 0.9;
     activity_[sender] += 1;
     last_peer_message_ = event.time;
   } else if (event.time < last_peer_message_ + max_peer_silence) {
     return;
   }
-  for (AimedFault& fault : faults_)
-    if (fault.countdown > 0 && --fault.countdown == 0) aim(fault, sender);
+  for (TargetedFault& fault : faults_)
+    if (fault.countdown > 0 && --fault.countdown == 0) choose_victim(fault, sender);
 }
 
-void TargetedNemesis::on_news(const std::string& sender) {
+void TargetedNemesis::on_novel_message(const std::string& sender) {
   const std::string origin = std::exchange(disrupted_sender_, "");
   if (!origin.empty() && origin != sender) return restart_witness(sender, origin);
-  for (AimedFault& fault : faults_) {
+  for (TargetedFault& fault : faults_) {
     const bool stops = fault.kind.has(FaultKind::stops);
-    if (!fault.awaits_news || !fault.random.chance(stops ? 0.15 : 0.5)) continue;
+    if (!fault.awaits_novel_message || !fault.random.chance(stops ? 0.15 : 0.5)) continue;
     if (stops) {  // deferred, because the node's handler is still running
       begin_after(fault, sender, Time(0), draw_duration(fault));
-    } else {  // in time to affect the news itself
+    } else {  // in time to affect this very message
       reset(fault);
       begin(fault, sender, draw_duration(fault));
     }
@@ -340,32 +338,31 @@ void TargetedNemesis::on_news(const std::string& sender) {
   }
 }
 
-/// A fault may have kept the news of `origin` from all nodes but the first that reacts to it.
-/// Restarts that node, and pauses `origin` so that it cannot repeat what the node has forgotten.
+/// `witness` may be the only node that received the last novel message of `origin`. Restarts it to
+/// erase that state, and pauses `origin` so that it cannot resend the message.
 void TargetedNemesis::restart_witness(const std::string& witness, const std::string& origin) {
-  const auto kill = std::ranges::find_if(faults_, [](const AimedFault& fault) {
+  const auto kill = std::ranges::find_if(faults_, [](const TargetedFault& fault) {
     return fault.kind.has(FaultKind::kills) && !fault.heal;
   });
   if (kill == faults_.end()) return;
   begin_after(*kill, witness, Time(0), 1ms);
-  for (AimedFault& fault : faults_)
+  for (TargetedFault& fault : faults_)
     if (fault.kind.name == "pause" && !fault.heal)
       begin_after(fault, origin, Time(0), draw_duration(fault));
 }
 
-void TargetedNemesis::wait(AimedFault& fault) {
+void TargetedNemesis::wait(TargetedFault& fault) {
   Time gap = log_uniform(interval_ / 8, 2 * interval_, fault.random);
   if (fault.kind.has(FaultKind::kills)) gap /= 2;  // kills are short, so inject more of them
   fault.timer = loop_.after(gap, [this, &fault] {
-    fault.awaits_news = true;
-    fault.timer =
-        loop_.after(fault.random.between(Time(0), fault.max_wait_for_news), [this, &fault] {
-          fault.countdown = 1 + fault.random.below(3 * target_.cluster.ids().size());
-        });
+    fault.awaits_novel_message = true;
+    fault.timer = loop_.after(fault.random.between(Time(0), fault.max_novel_wait), [this, &fault] {
+      fault.countdown = 1 + fault.random.below(3 * target_.cluster.ids().size());
+    });
   });
 }
 
-void TargetedNemesis::aim(AimedFault& fault, const std::string& sender) {
+void TargetedNemesis::choose_victim(TargetedFault& fault, const std::string& sender) {
   const auto busiest = std::ranges::max_element(
       activity_, [](const auto& a, const auto& b) { return a.second < b.second; });
   const auto choice = fault.random.below(5);
@@ -376,13 +373,13 @@ void TargetedNemesis::aim(AimedFault& fault, const std::string& sender) {
   begin_after(fault, victim, delay, draw_duration(fault));
 }
 
-void TargetedNemesis::begin_after(AimedFault& fault, const std::string& victim, Time delay,
+void TargetedNemesis::begin_after(TargetedFault& fault, const std::string& victim, Time delay,
                                   Time duration) {
   reset(fault);
   fault.timer = loop_.after(delay, [=, this, &fault] { begin(fault, victim, duration); });
 }
 
-void TargetedNemesis::begin(AimedFault& fault, const std::string& victim, Time duration) {
+void TargetedNemesis::begin(TargetedFault& fault, const std::string& victim, Time duration) {
   // A node needs time to start, and only the fault that killed it may restart it.
   if (fault.kind.has(FaultKind::kills) && !target_.cluster.all_are_up()) return wait(fault);
   target_.victim = contains(target_.cluster.survivors(), victim) ? victim : "";
@@ -394,13 +391,13 @@ void TargetedNemesis::begin(AimedFault& fault, const std::string& victim, Time d
     wait(fault);
   });
   if (fault.kind.name == "pause" && !victim.empty() && fault.random.chance(0.8))
-    cut_off(victim, duration);
+    isolate(victim, duration);
 }
 
-/// Aims the link faults at a paused node, from shortly after the pause begins until after it ends.
-/// The node then wakes up to old replies, and cannot learn what has happened since.
-void TargetedNemesis::cut_off(const std::string& paused, Time pause) {
-  for (AimedFault& fault : faults_) {
+/// Directs the link faults at a paused node, from shortly after the pause begins until after it
+/// ends. The node then wakes up to old replies, and cannot learn what has happened since.
+void TargetedNemesis::isolate(const std::string& paused, Time pause) {
+  for (TargetedFault& fault : faults_) {
     if (!fault.kind.has(FaultKind::between_nodes)) continue;
     const Time delay = log_uniform(16ms, 256ms, fault.random);
     begin_after(fault, paused, delay, pause + log_uniform(interval_ / 4, interval_, fault.random));
@@ -408,10 +405,10 @@ void TargetedNemesis::cut_off(const std::string& paused, Time pause) {
 }
 
 /// Heals the fault if it is active, and cancels it if it is pending.
-void TargetedNemesis::reset(AimedFault& fault) {
+void TargetedNemesis::reset(TargetedFault& fault) {
   loop_.cancel(fault.timer);
   fault.countdown = 0;
-  fault.awaits_news = false;
+  fault.awaits_novel_message = false;
   if (!fault.heal) return;
   fault.heal();  // a resumed node sends at once, which must not trigger this fault again
   fault.heal = nullptr;
@@ -420,7 +417,7 @@ void TargetedNemesis::reset(AimedFault& fault) {
 
 /// Kills are short: a node that restarts within milliseconds rejoins a round that is still in
 /// progress.
-Time TargetedNemesis::draw_duration(AimedFault& fault) const {
+Time TargetedNemesis::draw_duration(TargetedFault& fault) const {
   if (fault.kind.has(FaultKind::kills))
     return log_uniform(1ms, std::clamp<Time>(interval_, 2ms, max_targeted_downtime), fault.random);
   const Time duration = log_uniform(interval_ / 4, 4 * interval_, fault.random);

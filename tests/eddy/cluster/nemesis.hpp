@@ -19,7 +19,7 @@ struct FaultTarget {
   Cluster& cluster;
   double p_loss;            ///< loss: the probability that a message is lost
   double p_duplicate;       ///< duplicate: the probability that a message arrives twice
-  std::string victim = {};  ///< the node to aim at; if empty, the fault draws its nodes
+  std::string victim = {};  ///< the node to hit; if empty, the fault draws its nodes
 };
 
 /// An active fault.
@@ -101,8 +101,8 @@ class Nemesis {
 /// The victim is the sender of that message or the node that has sent the most messages recently,
 /// which is usually the leader.
 ///
-/// A message is *news* if its sender has sent none of that type for a while, as when a node changes
-/// its role or makes a promise. A fault may wait for news and hit its sender at once.
+/// A message is *novel* if its sender has sent none of that type for a while, as when a node
+/// changes its role or makes a promise. A fault may wait for one and hit its sender at once.
 class TargetedNemesis {
  public:
   /// Gaps and durations range from a fraction of `interval` to a few times that.
@@ -121,35 +121,35 @@ class TargetedNemesis {
   void stop();
 
  private:
-  struct AimedFault {
+  struct TargetedFault {
     const FaultKind& kind;
     Random random;                ///< per fault, so that removing one does not change the others
     std::uint64_t countdown = 0;  ///< messages until it begins; 0 unless it is waiting for them
-    Time max_wait_for_news{0};
-    bool awaits_news = false;
+    Time max_novel_wait{0};
+    bool awaits_novel_message = false;
     std::function<void()> heal = nullptr;
     TimerId timer = {};
   };
 
-  void wait(AimedFault& fault);
-  void on_news(const std::string& sender);
+  void wait(TargetedFault& fault);
+  void on_novel_message(const std::string& sender);
   void restart_witness(const std::string& witness, const std::string& origin);
-  void aim(AimedFault& fault, const std::string& sender);
-  void begin_after(AimedFault& fault, const std::string& victim, Time delay, Time duration);
-  void begin(AimedFault& fault, const std::string& victim, Time duration);
-  void cut_off(const std::string& paused, Time pause);
-  void reset(AimedFault& fault);
-  Time draw_duration(AimedFault& fault) const;
+  void choose_victim(TargetedFault& fault, const std::string& sender);
+  void begin_after(TargetedFault& fault, const std::string& victim, Time delay, Time duration);
+  void begin(TargetedFault& fault, const std::string& victim, Time duration);
+  void isolate(const std::string& paused, Time pause);
+  void reset(TargetedFault& fault);
+  Time draw_duration(TargetedFault& fault) const;
 
   EventLoop& loop_;
   std::uint64_t seed_;
   Time interval_;
   FaultTarget target_;
   Nemesis::Record record_;
-  std::deque<AimedFault> faults_;
+  std::deque<TargetedFault> faults_;
   std::map<std::string, double> activity_;  ///< messages sent to peers; older ones count less
   std::map<std::pair<std::string, std::string>, Time> last_sent_;  ///< by sender and type
-  std::string disrupted_sender_;  ///< sent the last news, if a fault hit its links
+  std::string disrupted_sender_;  ///< of the last novel message, if it triggered a link fault
   Time last_peer_message_ = Time::min();
   bool is_stopped_ = false;
 };

@@ -63,9 +63,8 @@ class Network {
   enum class Status { up, paused, dead, crashed };
   static constexpr std::size_t max_backlog = 10;
 
-  /// Maelstrom's receiver takes the first message from its queue and sleeps until that is due;
-  /// whatever arrives in the meantime waits behind it (head_of_line). An ideal receiver handles
-  /// messages in the order in which they are due.
+  /// head_of_line: as in Maelstrom, a receiver dequeues a message and sleeps until it is due,
+  /// blocking later arrivals. ideal: messages are delivered in order of due time.
   enum class Delivery { head_of_line, ideal };
 
   struct Options {

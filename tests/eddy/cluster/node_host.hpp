@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cmath>
 #include <deque>
 #include <fstream>
 #include <functional>
@@ -9,13 +10,10 @@
 #include <string_view>
 #include <vector>
 
-#include "glomers/message.hpp"
-#include "glomers/random.hpp"
 #include "tests/eddy/check/findings.hpp"
+#include "tests/eddy/cluster/choices.hpp"
 
 namespace eddy {
-
-using glomers::Message;
 
 /// A node exited, failed to start, or violated the protocol. what() includes the node, the cause,
 /// the offending line, and the end of the node's log.
@@ -82,7 +80,7 @@ class NodeHost {
   /// Sets the speed of the node's clock; 1 is correct.
   virtual void set_clock_rate(double) { throw std::logic_error("skew requires --simulate"); }
   /// Replaces the generator of the node's random delays, if its steps take virtual time.
-  virtual void reseed(glomers::Random) {}
+  virtual void reseed(Random) {}
 
   virtual void deliver(const Message& message) = 0;
 
@@ -98,5 +96,34 @@ class NodeHost {
 /// Creates the host of the node with this id.
 using MakeHost =
     std::function<std::unique_ptr<NodeHost>(const std::string& id, NodeHost::OnMessage)>;
+
+/// The wall-clock time at time 0: 2026-01-01T00:00:00Z. Runs must not depend on the real date.
+constexpr Time first_wall_clock = std::chrono::seconds(1767225600);
+/// After a restart a node's wall clock may be wrong by this much.
+constexpr Time max_wall_clock_step = std::chrono::seconds(10);
+
+/// A node's clock in virtual time. It may run too fast or too slow.
+class SkewedClock {
+ public:
+  /// Converts between the event loop's time and the time on this clock.
+  Time to_local(Time now) const { return shown_then_ + scaled(now - set_at_, rate_); }
+  Time to_global(Time shown) const { return set_at_ + scaled(shown - shown_then_, 1 / rate_); }
+
+  /// A rate of 1 is correct.
+  void set_rate(double rate, Time now) {
+    shown_then_ = to_local(now);
+    set_at_ = now;
+    rate_ = rate;
+  }
+
+ private:
+  static Time scaled(Time span, double factor) {
+    return Time(std::llround(static_cast<double>(span.count()) * factor));
+  }
+
+  double rate_ = 1;
+  Time set_at_{0};      ///< true time when the rate was set
+  Time shown_then_{0};  ///< time on this clock when the rate was set
+};
 
 }  // namespace eddy

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <iostream>
 #include <thread>
 
@@ -38,7 +39,35 @@ void unlock_directories(const fs::path& path) {
     unlock_directories(it->path());
 }
 
+volatile sig_atomic_t was_interrupted = 0;
+volatile std::time_t interrupted_at = 0;
+
+void on_interrupt(int signal_number) {
+  const std::time_t now = time(nullptr);
+  if (was_interrupted == 0) {
+    interrupted_at = now;
+    was_interrupted = 1;
+  } else if (now > interrupted_at + 1) {  // timeout(1) sends each signal twice at once
+    signal(signal_number, SIG_DFL);
+    raise(signal_number);
+  }
+}
+
 }  // namespace
+
+void catch_interrupts() {
+  for (const int signal_number : {SIGINT, SIGTERM, SIGHUP})
+    if (signal(signal_number, on_interrupt) == SIG_IGN)
+      signal(signal_number, SIG_IGN);  // as nohup(1) requires
+}
+
+bool is_interrupted() {
+  return was_interrupted != 0;
+}
+
+bool clear_interrupt() {
+  return std::exchange(was_interrupted, 0) != 0;
+}
 
 void execute(std::vector<std::string> command, Streams streams) {
   end_with_parent();
@@ -87,7 +116,7 @@ void ChildProcess::send_signal(int signal_number) const {
   kill(-pid_, signal_number);
 }
 
-int ChildProcess::end(Time grace_period) {
+int ChildProcess::terminate(Time grace_period) {
   if (status_) return *status_;
   const auto deadline = std::chrono::steady_clock::now() + grace_period;
   for (Time pause = 20us; std::chrono::steady_clock::now() < deadline && !has_exited();
@@ -95,7 +124,7 @@ int ChildProcess::end(Time grace_period) {
     std::this_thread::sleep_for(pause);
   kill(pid_, SIGKILL);
   kill(-pid_, SIGKILL);
-  return status_.emplace(wait_for(pid_));
+  return status_.emplace(wait_for_child(pid_));
 }
 
 int bytes_in(int fd) {

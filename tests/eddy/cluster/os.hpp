@@ -1,6 +1,6 @@
 #pragma once
 
-// Child processes, pipes and temporary directories, and the differences between Linux and macOS.
+// Signals, child processes, pipes and temporary directories, on Linux and macOS.
 
 #include <fcntl.h>
 #include <signal.h>
@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -37,8 +38,22 @@ namespace eddy {
   throw std::system_error(errno, std::generic_category(), what);
 }
 
+/// Thrown by EventLoop::run() after a signal (catch_interrupts()).
+struct Interrupted : std::runtime_error {
+  Interrupted() : std::runtime_error("interrupted") {}
+};
+
+/// Installs signal handlers. The first SIGINT, SIGTERM or SIGHUP makes EventLoop::run() throw
+/// Interrupted, so that eddy can stop the nodes and write the results. A later one kills the
+/// process.
+void catch_interrupts();
+/// Returns whether one of these signals has arrived.
+bool is_interrupted();
+/// Returns and clears the interrupt flag, so that EventLoop::run() can continue.
+bool clear_interrupt();
+
 /// Like waitpid(), but retries after signals and returns the status.
-inline int wait_for(pid_t pid, int options = 0) {
+inline int wait_for_child(pid_t pid, int options = 0) {
   int status = 0;
   while (waitpid(pid, &status, options) < 0 && errno == EINTR) continue;
   return status;
@@ -101,7 +116,7 @@ class ChildProcess {
   /// Runs a program in `directory`; see execute().
   ChildProcess(const std::vector<std::string>& command, Streams streams,
                const std::filesystem::path& directory = ".");
-  ~ChildProcess() { end(); }
+  ~ChildProcess() { terminate(); }
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
@@ -112,7 +127,7 @@ class ChildProcess {
 
   /// Gives the process up to `grace_period` to exit, then kills it and its group. Returns its
   /// status, as waitpid() does. Later calls return the same.
-  int end(Time grace_period = Time(0));
+  int terminate(Time grace_period = Time(0));
 
  private:
   pid_t pid_;

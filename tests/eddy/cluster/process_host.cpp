@@ -62,7 +62,7 @@ pid_t ProcessHost::start_process(const std::vector<std::string>& command, Stream
 }
 
 int ProcessHost::end_process(bool is_exiting) {
-  return process_->end(is_exiting ? 1s : 0s);
+  return process_->terminate(is_exiting ? 1s : 0s);
 }
 
 void ProcessHost::kill() {

@@ -9,7 +9,7 @@
 
 namespace eddy {
 
-SimulatedHost::SimulatedHost(EventLoop& loop, glomers::Random random, glomers::Install install,
+SimulatedHost::SimulatedHost(EventLoop& loop, Random random, glomers::Install install,
                              const std::string& id, const NodeLog::Options& log,
                              OnMessage on_message, Latency lateness,
                              std::shared_ptr<Choices> choices)
@@ -35,7 +35,7 @@ void SimulatedHost::start() {
     throw NodeFailure(FailureKind::broken_start, id_, std::string("did not start: ") + error.what(),
                       "", log_.last_lines());
   }
-  last_step_ = clock_.at(loop_.now());
+  last_step_ = clock_.to_local(loop_.now());
 }
 
 void SimulatedHost::kill() {
@@ -79,7 +79,7 @@ void SimulatedHost::handle(const Message& message, Time received) {
 
 /// Returns the time to pass to the node. It is monotonic even if rounding sets the clock back.
 Time SimulatedHost::step_time() const {
-  return std::max(last_step_, clock_.at(loop_.now()));
+  return std::max(last_step_, clock_.to_local(loop_.now()));
 }
 
 void SimulatedHost::run_step(const std::function<void()>& step) {
@@ -100,9 +100,9 @@ void SimulatedHost::set_alarm() {
   if (!node_ || paused_) return;
   const auto due = node_->next_due();
   if (!due) return;
-  const Time late = *due > clock_.at(loop_.now()) ? lateness_.draw(random_)
-                                                  : Time(0);  // only an idle node is late
-  alarm_ = loop_.at(clock_.when(*due) + late, [this, due = *due] { run_timers(due); });
+  // Only a node that was sleeping wakes up late.
+  const Time late = *due > clock_.to_local(loop_.now()) ? lateness_.draw(random_) : Time(0);
+  alarm_ = loop_.at(clock_.to_global(*due) + late, [this, due = *due] { run_timers(due); });
 }
 
 void SimulatedHost::run_timers(Time due) {

@@ -6,7 +6,6 @@
 
 #include "glomers/node.hpp"
 #include "tests/eddy/check/json.hpp"
-#include "tests/eddy/cluster/choices.hpp"
 #include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
 
@@ -17,9 +16,9 @@ namespace eddy {
 class SimulatedHost : public NodeHost {
  public:
   /// `lateness` delays its timers, as on a busy machine. `choices` may be null.
-  SimulatedHost(EventLoop& loop, glomers::Random random, glomers::Install install,
-                const std::string& id, const NodeLog::Options& log, OnMessage on_message,
-                Latency lateness = {}, std::shared_ptr<Choices> choices = nullptr);
+  SimulatedHost(EventLoop& loop, Random random, glomers::Install install, const std::string& id,
+                const NodeLog::Options& log, OnMessage on_message, Latency lateness = {},
+                std::shared_ptr<Choices> choices = nullptr);
 
   void start() override;
   void kill() override;
@@ -37,7 +36,7 @@ class SimulatedHost : public NodeHost {
   void run_timers(Time due);
 
   EventLoop& loop_;
-  glomers::Random random_;
+  Random random_;
   glomers::Install install_;
   std::string id_;
   NodeLog log_;

@@ -76,7 +76,7 @@ class Pool {
       worker.process->send_signal(SIGTERM);
       close(worker.results_fd);
     }
-    for (const WorkerProcess& worker : workers_) worker.process->end(cleanup_period);
+    for (const WorkerProcess& worker : workers_) worker.process->terminate(cleanup_period);
   }
   Pool(const Pool&) = delete;
   Pool& operator=(const Pool&) = delete;
@@ -126,7 +126,7 @@ class Pool {
     const WorkerProcess worker = std::move(workers_[i]);
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
     close(worker.results_fd);
-    const int status = worker.process->end(cleanup_period);
+    const int status = worker.process->terminate(cleanup_period);
     if (WIFEXITED(status) && WEXITSTATUS(status) == interrupted_status) interrupted_ = true;
     if (interrupted_ || worker.next >= count_) return true;
     start(worker.next + step_);

@@ -84,7 +84,7 @@ std::string read_lines_from(const Words& command, const std::string& input, Time
     if (!std::exchange(has_reported_wait, true))
       std::cerr << fmt::format("waiting up to {} s for {} to finish\n", time_limit / 1s, name);
   }
-  const int status = program.end();
+  const int status = program.terminate();
   if (WIFSIGNALED(status))
     return failure(std::string("was ended by a signal: ") + strsignal(WTERMSIG(status)));
   if (status == 0) return "";

@@ -92,8 +92,8 @@ TEST_CASE("a process that has left its group still gets signals, and can be ende
   for (std::string nothing; read_available(ready.read_end, nothing);) continue;
   close(ready.read_end);
   child.send_signal(SIGSTOP);
-  CHECK(wait_for(child.pid(), WUNTRACED) != 0);
-  const int status = child.end();
+  CHECK(wait_for_child(child.pid(), WUNTRACED) != 0);
+  const int status = child.terminate();
   CHECK(WTERMSIG(status) == SIGKILL);
 }
 

@@ -97,7 +97,7 @@ void attach_clock_page(pid_t tid, std::uint64_t instruction, int page_id) {
   set_registers(tid, r);
   for (int stop = 0; stop < 2; ++stop) {  // on entry and on exit
     ptrace(PTRACE_SYSCALL, tid, 0, 0);
-    wait_for(tid, __WALL);
+    wait_for_child(tid, __WALL);
   }
   r = get_registers(tid);
   set_registers(tid, before);
@@ -315,7 +315,7 @@ std::string why_not_repeatable() {
     const RandomPipe random;
     const pid_t pid = fork_into_namespaces();
     if (pid == 0) _exit(!mount_private_files(random) || personality(ADDR_NO_RANDOMIZE) == -1);
-    return pid > 0 && wait_for(pid) == 0;
+    return pid > 0 && wait_for_child(pid) == 0;
   }();
   if (is_repeatable) return "";
   return "a seed may not repeat this run: nodes see the system's process ids, addresses and random "
@@ -392,7 +392,7 @@ void Tracer::prepare_program(TracedThread& thread) {
   const pid_t tid = thread.tid;
   thread.node.has_program = true;
   ptrace(PTRACE_SYSCALL, tid, 0, 0);  // to the end of execve()
-  wait_for(tid, __WALL);
+  wait_for_child(tid, __WALL);
   // Above the stack pointer are the number of arguments, the arguments, 0, the environment, 0, and
   // the auxiliary vector.
   std::uint64_t address = get_registers(tid).stack();

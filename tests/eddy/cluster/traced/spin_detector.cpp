@@ -83,7 +83,7 @@ SpinDetector::Outcome SpinDetector::step_through_loop(TracedThread& thread) {
   std::set<std::string> states;
   for (int step = 1, last_new = 0; step <= max_loop_steps; ++step) {
     ptrace(PTRACE_SINGLESTEP, thread.tid, 0, 0);
-    const int status = wait_for(thread.tid, __WALL);
+    const int status = wait_for_child(thread.tid, __WALL);
     if (!WIFSTOPPED(status) || status >> 8 != SIGTRAP) return {.stop = status};
     const auto [state, is_new] = states.insert(register_state(thread.tid));
     if (is_new) last_new = step;

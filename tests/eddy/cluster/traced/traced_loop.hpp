@@ -1,6 +1,5 @@
 #pragma once
 
-#include "tests/eddy/cluster/choices.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
 
 namespace eddy {

@@ -97,7 +97,7 @@ void Tracer::kill(TracedNode& node) {
 }
 
 /// Lets threads run until a node may have written something or has ended, or a timer is due.
-void Tracer::turn() {
+void Tracer::run_once() {
   const Time timer = timers_.next_due().value_or(Time::max());
   for (Due due = find_due(); due.time <= timer && due.time < Time::max(); due = find_due()) {
     now_ = std::max(now_, due.time);
@@ -113,7 +113,7 @@ void Tracer::turn() {
     wait_until_all_stopped();
     if (due.thread || due.alarm) continue;
     due.node->next_read = Time::max();
-    for (const int fd : ready_files(Time(0))) call_back(fd);
+    for (const int fd : ready_files(Time(0))) dispatch(fd);
     return;
   }
   now_ = std::max(now_, next_timer());
@@ -130,11 +130,11 @@ Tracer::Due Tracer::find_due() const {
     for (const auto& thread : node->threads)
       if (thread->deadline < (first ? first->deadline : Time::max())) first = thread.get();
     if (!first) continue;
-    if (const Time time = node->clock.when(first->deadline); time < due.time)
+    if (const Time time = node->clock.to_global(first->deadline); time < due.time)
       due = {time, node, first};
   }
   for (const auto& [id, alarm] : alarms_.pending())
-    if (const Time time = alarm.node->clock.when(alarm.deadline);
+    if (const Time time = alarm.node->clock.to_global(alarm.deadline);
         time < due.time && !alarm.node->paused)
       due = {time, alarm.node, nullptr, id};
   return due;
@@ -254,8 +254,8 @@ void Tracer::set_state(TracedThread& thread, ThreadState state) {
 }
 
 Time Tracer::advance_clock(const TracedNode& node) const {
-  return Time(node.page->monotonic_ns =
-                  std::max<std::int64_t>(node.page->monotonic_ns, node.clock.at(now_).count()));
+  return Time(node.page->monotonic_ns = std::max<std::int64_t>(node.page->monotonic_ns,
+                                                               node.clock.to_local(now_).count()));
 }
 
 void Tracer::make_ready(TracedThread& thread, Time delay) {

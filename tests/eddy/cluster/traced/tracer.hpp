@@ -234,7 +234,7 @@ class Tracer : public TracedLoop {
     std::optional<Alarms::Id> alarm = {};
   };
 
-  void turn() override;
+  void run_once() override;
   Due find_due() const;
   void on_deadline(TracedThread& thread);
   void wake(TracedNode& node);
