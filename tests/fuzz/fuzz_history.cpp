@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text(data, data + size);
   std::string written;
   try {
-    written = to_jsonl(read_history(is_edn_history(text) ? json_lines(text) : text));
+    written = to_jsonl(read_history(is_edn_history(text) ? edn_to_jsonl(text) : text));
   } catch (const HistoryError&) {  // as it should be
     return 0;
   }

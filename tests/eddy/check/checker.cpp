@@ -52,8 +52,7 @@ bool step_matches(const Json& reply, const Json& request) {
   return reply[0] == "r" || reply[0] == "send" || reply[2] == request[2];
 }
 
-/// Describes how the reply differs from its request, or returns "". The text follows a client's
-/// name.
+/// Returns a phrase to append to the client's name if the reply does not match the request, or "".
 std::string mismatch(const Op& request, const Op& reply) {
   if (reply.type != OpType::ok) return "";
   if (!reply.unrequested.empty())

@@ -29,7 +29,7 @@ Words consistency_model_names();
 /// Resolves Elle's aliases: "PL-2" becomes "read-committed". Returns other names unchanged.
 std::string canonical_model_name(const std::string& name);
 
-/// The cluster, as far as Checker::check_propagation needs to know it.
+/// The nodes and the network latency, for Checker::check_propagation.
 struct NetworkInfo {
   std::vector<std::string> nodes;
   Time latency{0};  ///< the mean latency of a message
@@ -37,7 +37,7 @@ struct NetworkInfo {
 
 /// The operations of a test with crashes, grouped for Checker::check_final_reads.
 struct FinalReads {
-  std::vector<OpPair> earlier;  ///< successful operations before the final phase, by completion
+  std::vector<OpPair> main_phase;  ///< its successful operations, by completion
   std::map<std::string, std::vector<const Op*>> by_node;  ///< successful final operations
   std::vector<const Op*> failed;                          ///< unsuccessful final operations
 };
@@ -46,13 +46,13 @@ struct FinalReads {
 struct Checker {
   std::string name;  ///< the workload's name
 
-  /// The operations that are typical of the workload: all but `read`. Empty if any is allowed.
+  /// The workload's operation names other than `read`, for require_workload(). Empty: accept any.
   Words operations = {};
 
   /// The main check. Call it through eddy::check().
   std::function<CheckResult(const History&, const CheckOptions&)> check;
 
-  /// Reports data that the final reads lack after crashes. May be null.
+  /// Reports data that is missing from the final reads after crashes. May be null.
   std::function<void(const FinalReads&, CheckResult&)> check_final_reads = nullptr;
 
   /// Checks how soon acknowledged writes became visible. May be null. Requires that partitions were
@@ -68,8 +68,8 @@ Words workload_names();
 /// Returns the checker of a built-in workload. Throws std::invalid_argument for any other name.
 const Checker& checker_of(const std::string& workload);
 
-/// Throws HistoryError if the history has operations other than reads, but none that is typical of
-/// the workload. The checker would ignore them, and might call the history valid.
+/// Throws HistoryError if the history has operations other than reads, but none of
+/// Checker::operations. The checker would ignore them, and might call the history valid.
 void require_workload(const Checker& checker, const History& history);
 
 /// Runs the checker, and also reports replies that do not match their requests. The built-in

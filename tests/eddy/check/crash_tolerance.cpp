@@ -86,7 +86,7 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
   for (const OpPair& op : completed_ops(history)) {
     const Op& completion = op.completion;
     if (op.invocation.index < first_final) {
-      if (completion.type == OpType::ok) reads.earlier.push_back(op);
+      if (completion.type == OpType::ok) reads.main_phase.push_back(op);
     } else if (completion.f != "assign" && completion.f != "crash") {  // local to kafka's clients
       if (completion.type == OpType::ok)
         reads.by_node[completion.node].push_back(&completion);
@@ -114,17 +114,17 @@ void check_final_elements(const FinalReads& reads, CheckResult& result) {
     std::vector<const Op*> proofs;  ///< by element: the first operation that showed it
   };
   std::map<Json, Collection> collections;  // by key
-  for (const auto& [invocation, completion] : reads.earlier)
+  for (const auto& [invocation, completion] : reads.main_phase)
     for_each_element(completion, [&, proof = &completion](const Json& key, const Json& element) {
       Collection& collection = collections[key];
-      if (collection.elements.number(element) == collection.proofs.size())
+      if (collection.elements.intern(element) == collection.proofs.size())
         collection.proofs.push_back(proof);
     });
   for (const auto& [node, ops] : reads.by_node) {
     std::map<Json, std::set<std::size_t>> found;  // by key
     for (const Op* op : ops)
       for_each_element(*op, [&](const Json& key, const Json& element) {
-        found[key].insert(collections[key].elements.number(element));
+        found[key].insert(collections[key].elements.intern(element));
       });
     for (const auto& [key, collection] : collections)
       for (std::size_t i = 0; i < collection.proofs.size(); ++i) {
@@ -156,7 +156,7 @@ void check_final_sums(const FinalReads& reads, CheckResult& result) {
 void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
   check_final_sums(reads, result);
   const Op* highest = nullptr;
-  for (const auto& [invocation, completion] : reads.earlier)
+  for (const auto& [invocation, completion] : reads.main_phase)
     if (completion.f == "read" && (!highest || completion.value > highest->value))
       highest = &completion;
   for (const auto& [node, ops] : reads.by_node)
@@ -170,7 +170,7 @@ void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
 /// lin-kv: a key that was written must exist. The linearizability check covers its value.
 void check_final_keys(const FinalReads& reads, CheckResult& result) {
   std::map<Json, const Op*> writes;  // by key: the first
-  for (const auto& [invocation, completion] : reads.earlier)
+  for (const auto& [invocation, completion] : reads.main_phase)
     if (completion.f == "write") writes.emplace(completion.value[0], &completion);
   for (const Op* read : reads.failed) {
     const auto write = writes.find(read->value[0]);
@@ -186,8 +186,8 @@ void check_final_keys(const FinalReads& reads, CheckResult& result) {
 /// if the register had a value.
 void check_final_registers(const FinalReads& reads, CheckResult& result) {
   std::map<Json, std::map<std::string, RegisterUse>> uses;  // by key and node
-  std::map<Json, Sentence> proofs;                          // by key: that it had a value
-  for (const OpPair& op : reads.earlier)
+  std::map<Json, Sentence> proofs;                          // by key: evidence that it had a value
+  for (const OpPair& op : reads.main_phase)
     for (const Json& step : op.completion.value) {
       const Json& key = step[1];
       const Json& value = step[2];

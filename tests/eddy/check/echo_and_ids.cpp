@@ -79,14 +79,14 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
     if (op.type == OpType::invoke) ++attempted;
     if (op.type != OpType::ok) continue;
     generated.push_back(&op);
-    const std::size_t number = numbers.number(op.value);
+    const std::size_t number = numbers.intern(op.value);
     if (number == ops_by_id.size()) ops_by_id.emplace_back();
     ops_by_id[number].push_back(&op);
   }
 
   CheckResult result;
   result.figures = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
-  if (const std::size_t null = numbers.number(nullptr); null < ops_by_id.size())  // seen before
+  if (const std::size_t null = numbers.intern(nullptr); null < ops_by_id.size())  // seen before
     result.add_strict_only("null-id",
                            client_of(*ops_by_id[null][0]) + " got null, which is not an id.");
   std::erase_if(ops_by_id, [](const Ops& ops) { return ops.size() < 2; });

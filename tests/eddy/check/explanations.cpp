@@ -140,12 +140,12 @@ std::vector<Explanation> explain(const History& history, const Results& results)
     }
     if (ops.size() > max_evidence)
       each.evidence.push_back(fmt::format("and {} more operations", ops.size() - max_evidence));
-    each.circumstances = describe_faults(faults, ops);
+    each.active_faults = describe_faults(faults, ops);
 
     const auto known = std::ranges::find_if(explanations, [&](const Explanation& other) {
       return other.source == each.source && other.kind == each.kind && other.nodes == each.nodes &&
              other.operations.size() == each.operations.size() &&
-             other.circumstances == each.circumstances;
+             other.active_faults == each.active_faults;
     });
     if (known == explanations.end())
       explanations.push_back(std::move(each));
@@ -155,7 +155,7 @@ std::vector<Explanation> explain(const History& history, const Results& results)
   return explanations;
 }
 
-Sentence errors_of(const History& history, const std::string& f) {
+Sentence summarize_errors(const History& history, const std::string& f) {
   std::map<std::string, std::size_t> errors;
   const Op* first = nullptr;
   for (const Op& op : history) {
@@ -173,12 +173,12 @@ Sentence errors_of(const History& history, const std::string& f) {
                   client_of(*first), text);
 }
 
-std::vector<std::string> lines_of(const Explanation& explanation) {
+std::vector<std::string> format_explanation(const Explanation& explanation) {
   std::vector<std::string> lines = {explanation.text};
   if (!explanation.cause.empty()) lines.insert(lines.begin(), explanation.cause);
   lines[0].insert(0, title_of(explanation.kind, explanation.count) + ": ");
   lines.insert(lines.end(), explanation.evidence.begin(), explanation.evidence.end());
-  if (!explanation.circumstances.empty()) lines.push_back(explanation.circumstances);
+  if (!explanation.active_faults.empty()) lines.push_back(explanation.active_faults);
   return lines;
 }
 
@@ -189,7 +189,7 @@ std::string why(const Results& results) {
   std::set<std::string> others;
   for (const Explanation& each : results.explanations)
     if (each.kind != first.kind) others.insert(each.kind);
-  const std::string text = lines_of(first).front();
+  const std::string text = format_explanation(first).front();
   if (others.empty()) return text;
   return fmt::format("{} Also: {}.", text, joined(others, ", "));
 }

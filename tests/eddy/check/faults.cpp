@@ -7,7 +7,7 @@ namespace {
 
 /// Returns a function that assigns the effect to each node in the value, or to all nodes if the
 /// value is a probability.
-auto nodes_are(const char* effect) {
+auto uniform_effect(const char* effect) {
   return [effect](const Json& value) {
     Effects effects;
     if (value.is_number()) effects[""] = effect;
@@ -46,23 +46,24 @@ Effects effects_of_stall(const Json& value) {
 const std::vector<FaultKind>& fault_kinds() {
   using enum FaultKind::Trait;
   static const std::vector<FaultKind> kinds = {
-      {"partition", effects_of_cut, between_nodes | only_loses},
-      {"one-way", effects_of_cut, between_nodes | only_loses},
+      {"partition", effects_of_cut, between_nodes},
+      {"one-way", effects_of_cut, between_nodes},
       {"stall", effects_of_stall, between_nodes},
-      {"loss", nodes_are("on links that lose messages"), only_loses},
-      {"duplicate", nodes_are("on links that duplicate messages"), between_nodes},
-      {"reorder", nodes_are("on links that reorder messages")},
-      {"hold", nodes_are("on links that hold back messages"), between_nodes},
-      {"slow", nodes_are("on slow links")},
+      {"loss", uniform_effect("on links that lose messages")},
+      {"duplicate", uniform_effect("on links that duplicate messages"), between_nodes},
+      {"reorder", uniform_effect("on links that reorder messages")},
+      {"hold", uniform_effect("on links that hold back messages"), between_nodes},
+      {"slow", uniform_effect("on slow links")},
       {"services",
        [](const Json&) {
          return Effects{{"", "using faulty services"}};
        }},
-      {"pause", nodes_are("paused"), stops, "pause", "resume"},
-      {"kill", nodes_are("dead"), stops | kills, "kill", "start"},
-      {"skew", nodes_are("on a skewed clock"), simulated},
-      {"power-failure", nodes_are("without power"), stops | kills | loses_unsynced | simulated},
-      {"crash-stop", nodes_are("dead"), stops | kills | permanent, "crash-stop"}};
+      {"pause", uniform_effect("paused"), stops, "pause", "resume"},
+      {"kill", uniform_effect("dead"), stops | kills, "kill", "start"},
+      {"skew", uniform_effect("on a skewed clock"), simulated},
+      {"power-failure", uniform_effect("without power"),
+       stops | kills | loses_unsynced | simulated},
+      {"crash-stop", uniform_effect("dead"), stops | kills | permanent, "crash-stop"}};
   return kinds;
 }
 

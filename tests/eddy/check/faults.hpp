@@ -25,13 +25,12 @@ using Effects = std::map<std::string, std::string>;
 /// A kind of fault, and how a history records it.
 struct FaultKind {
   enum Trait {
-    between_nodes = 1,    ///< needs at least two nodes
-    only_loses = 2,       ///< only drops messages
-    stops = 4,            ///< stops nodes
-    kills = 8,            ///< discards the nodes' memory
-    loses_unsynced = 16,  ///< discards unsynced writes
-    simulated = 32,       ///< needs virtual time
-    permanent = 64        ///< never ends
+    between_nodes = 1,   ///< needs at least two nodes
+    stops = 2,           ///< stops nodes
+    kills = 4,           ///< discards the nodes' memory
+    loses_unsynced = 8,  ///< discards unsynced writes
+    simulated = 16,      ///< needs virtual time
+    permanent = 32       ///< never ends
   };
 
   std::string name;  ///< the name for --nemesis

@@ -117,6 +117,6 @@ bool is_edn_history(std::string_view text);
 
 /// Converts a history.edn to a history.jsonl, and numbers ops without an index. Throws
 /// HistoryError.
-std::string json_lines(std::string_view edn_history);
+std::string edn_to_jsonl(std::string_view edn_history);
 
 }  // namespace eddy

@@ -163,7 +163,7 @@ std::string key_name(const Json& key) {
   return is_text(key) ? key.get<std::string>() : json_text(key);
 }
 
-std::size_t Interner::number(const Json& value) {
+std::size_t Interner::intern(const Json& value) {
   const std::size_t next = values_.size();
   const std::size_t number =
       is_int64(value) ? integers_.try_emplace(value.get<std::int64_t>(), next).first->second

@@ -88,7 +88,7 @@ std::string key_name(const Json& key);
 class Interner {
  public:
   /// Returns the value's number, and assigns the next one to a new value.
-  std::size_t number(const Json& value);
+  std::size_t intern(const Json& value);
 
   const Json& value(std::size_t number) const { return values_[number]; }
   std::size_t size() const { return values_.size(); }

@@ -97,7 +97,7 @@ CheckResult check_value_propagation(const History& history, const NetworkInfo& n
   Interner numbers;
   std::vector<const Op*> last_reads;  // by the number of a value that they returned
   const auto last_read = [&](const Json& value) -> const Op*& {
-    const std::size_t number = numbers.number(value);
+    const std::size_t number = numbers.intern(value);
     if (number == last_reads.size()) last_reads.push_back(nullptr);
     return last_reads[number];
   };

@@ -33,7 +33,7 @@ Json explanation_json(const Explanation& explanation) {
                {"count", explanation.count},
                {"time", explanation.time_ns ? Json(*explanation.time_ns) : Json()},
                {"evidence", explanation.evidence},
-               {"circumstances", explanation.circumstances}});
+               {"circumstances", explanation.active_faults}});
   if (!explanation.cause.empty()) json["cause"] = explanation.cause;
   return json;
 }
@@ -107,7 +107,7 @@ CheckResult check_stats(const History& history, const StatsByF& stats) {
   for (const auto& [f, each] : stats)
     if (!each.has_success)
       result.add(stats_check, Sentence("none of the {} `{}` operations succeeded: {}", each.count(),
-                                       f, errors_of(history, f)));
+                                       f, summarize_errors(history, f)));
   return result;
 }
 
@@ -190,7 +190,7 @@ bool Results::is_inconclusive() const {
   // A custom checker may give its findings any name.
   for (const Explanation& each : explanations)
     if (each.source == workload_check && is_custom) return false;
-  return faults_explain && !kinds.empty() && std::ranges::includes(too_little_data, kinds);
+  return is_explained_by_faults && !kinds.empty() && std::ranges::includes(too_little_data, kinds);
 }
 
 Json to_json(const Results& results) {

@@ -44,7 +44,7 @@ struct Explanation : Finding {
   std::string source;  ///< workload_check, possible_cause or a key of Results::other_checks
   std::optional<std::int64_t> time_ns = {};  ///< the time of the first operation
   std::vector<std::string> evidence = {};    ///< "1.204 s: c4 of n0, write [3,5], ok"
-  std::string circumstances = {};            ///< describes the faults that affected its nodes
+  std::string active_faults = {};            ///< describes the faults that affected its nodes
   std::string cause = {};                    ///< what the messages show, if the caller has them
   std::optional<std::size_t> message = {};   ///< the id of the message that `cause` refers to
 };
@@ -67,8 +67,9 @@ struct Results {
   std::vector<std::string> notes;         ///< sentences without a final period
   StatsByF stats;
 
-  bool is_custom = false;       ///< true for a user's own workload
-  bool faults_explain = false;  ///< true if faults account for operations that never succeeded
+  bool is_custom = false;  ///< true for a user's own workload
+  bool is_explained_by_faults =
+      false;  ///< true if faults account for operations that never succeeded
 
   std::string error;                        ///< why the test ended early, if it did
   std::optional<FailureKind> node_failure;  ///< set if a node caused the error
@@ -116,13 +117,13 @@ std::vector<Explanation> explain(const History& history, const Results& results)
 
 /// Counts the errors of the operations named `f`, or of all if `f` is empty, and quotes the first:
 /// "2 crash, 1 net-timeout. The first was the read of c1 of n0: \"no handler for read\"."
-Sentence errors_of(const History& history, const std::string& f);
+Sentence summarize_errors(const History& history, const std::string& f);
 
 /// Returns one line: the error that ended the test, or the first explanation and the other kinds.
 std::string why(const Results& results);
 
 /// Formats an explanation for the terminal: its cause, text, evidence and circumstances.
-std::vector<std::string> lines_of(const Explanation& explanation);
+std::vector<std::string> format_explanation(const Explanation& explanation);
 
 /// Returns a note for each kind of finding that only --strict would count.
 std::map<std::string, std::string> strict_only_notes(const Results& results);

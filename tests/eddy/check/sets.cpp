@@ -56,7 +56,7 @@ class ElementScanner {
   }
 
   Element& element_of(const Json& value) {
-    const std::size_t number = numbers_.number(value);
+    const std::size_t number = numbers_.intern(value);
     if (number == elements_.size()) elements_.push_back({.value = value});
     return elements_[number];
   }

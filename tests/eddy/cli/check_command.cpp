@@ -36,7 +36,7 @@ History read_file_or_input(const std::string& path) {
   std::istream& in = path == "-" ? std::cin : file;
   if (!in) throw HistoryError("cannot be read");
   const std::string text(std::istreambuf_iterator<char>(in), {});
-  return read_history(is_edn_history(text) ? json_lines(text) : text);
+  return read_history(is_edn_history(text) ? edn_to_jsonl(text) : text);
 }
 
 }  // namespace

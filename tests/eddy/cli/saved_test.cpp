@@ -5,10 +5,9 @@
 #include <iostream>
 
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
-#include "tests/eddy/report/timeline.hpp"
+#include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/shrink.hpp"
 

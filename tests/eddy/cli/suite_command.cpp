@@ -88,7 +88,7 @@ SuiteEntry parse_part(const std::string& line) {
           "a part's name may contain only letters, digits, '_', '-' and '.': " + line);
   require(is_well_formed, "expected 'name | -w workload ... | figure<limit': " + line);
   require(!part.has_flag("--seeds"), "a part cannot use --seeds: " + line);
-  row_of(Json::object(), part.limits);  // throws if a figure does not exist
+  make_row(Json::object(), part.limits);  // throws if a figure does not exist
   return part;
 }
 
@@ -185,7 +185,7 @@ Json run_part(const SuiteEntry& part, const SuiteOptions& options, const fs::pat
     write_report(test);
     results["valid"] = results["maelstrom"]["valid"];
   }
-  Json row = row_of(results, part.limits);
+  Json row = make_row(results, part.limits);
   row["notes"] = results.value("notes", Json::array());
   row["report"] = (fs::relative(test, directory) / "report.html").generic_string();
   return row;

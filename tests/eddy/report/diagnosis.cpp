@@ -1,5 +1,3 @@
-#include "tests/eddy/report/diagnosis.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,6 +7,7 @@
 
 #include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/services.hpp"
+#include "tests/eddy/report/summary.hpp"
 
 namespace eddy {
 namespace {
@@ -315,7 +314,7 @@ void add_last_message(const MessageLog& log, Results& results) {
     if (message.dest == failure.nodes.front() && !message.received.empty() &&
         (!last || message.received.back() >= last->received.back()))
       last = &message;
-  if (!last || last->src == init_client || log.left_out() > 0) return;
+  if (!last || last->src == init_client || log.dropped_count() > 0) return;
   results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                                abbreviate(last->body));
   failure.text = results.error;

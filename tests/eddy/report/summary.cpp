@@ -15,7 +15,7 @@ std::string verdict_lines(const Results& results) {
     text = fmt::format("verdict     {}\n", names[static_cast<int>(results.verdict)]);
     for (std::size_t i = 0; i < std::min(explanations.size(), max_explanations); ++i)
       text += fmt::format("{:12}{}\n", i == 0 ? "why" : "",
-                          joined(lines_of(explanations[i]), "\n              - "));
+                          joined(format_explanation(explanations[i]), "\n              - "));
     if (explanations.size() > max_explanations)
       text += fmt::format("{:12}and {} more, see the report\n", "",
                           explanations.size() - max_explanations);

@@ -48,7 +48,7 @@ bool only_unavailable(const Json& results) {
 
 }  // namespace
 
-Json row_of(const Json& results, const Limits& limits) {
+Json make_row(const Json& results, const Limits& limits) {
   const Json valid = results.value("valid", Json());
   std::string verdict = valid == true ? "valid" : valid == false ? "invalid" : "unknown";
   if (results.contains("error")) verdict = "failed";
@@ -98,8 +98,8 @@ void write_table(const std::filesystem::path& directory, Json table) {
   for (Json& row : table["rows"])
     row["why"] = printable(row.value("why", ""));  // it may quote a node
   std::string data = json_text(table);
-  for (std::size_t at = 0;
-       (at = data.find('<', at)) != std::string::npos;)  // or it could open a tag
+  // Escape '<' so that the data cannot close the script element.
+  for (std::size_t at = 0; (at = data.find('<', at)) != std::string::npos;)
     data.replace(at, 1, "\\u003c");
   constexpr std::string_view marker = "<!--data-->";
   std::string page(table_page);

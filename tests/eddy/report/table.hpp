@@ -18,13 +18,13 @@ using Limits = std::vector<Limit>;
 /// "may-repeat"}. A valid test that exceeds a limit is "over limit", or "unknown" if the machine
 /// was busy. `may-repeat` is true if the machine was busy and the test missed only time limits or
 /// its availability. Throws std::invalid_argument for an unknown figure.
-Json row_of(const Json& results, const Limits& limits = {});
+Json make_row(const Json& results, const Limits& limits = {});
 
 /// Formats a row's figures: "msgs/op 1.08 (< 30), lag-s 0.1".
 std::string figures_text(const Json& row);
 
 /// Writes index.html, a page that shows {"title", "subtitle", "rows"}. Besides the fields of
-/// row_of(), a row has `name`, `title`, `options`, and optionally `program` and a link `report`.
+/// make_row(), a row has `name`, `title`, `options`, and optionally `program` and a link `report`.
 void write_table(const std::filesystem::path& directory, Json table);
 
 }  // namespace eddy

@@ -1,5 +1,3 @@
-#include "tests/eddy/report/timeline.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,6 +6,7 @@
 #include <tuple>
 
 #include "tests/eddy/cluster/services.hpp"
+#include "tests/eddy/report/summary.hpp"
 
 namespace eddy {
 namespace {
@@ -165,8 +164,8 @@ Timeline timeline(const Trial& trial, const MessageLog& log) {
     lines.push_back(fmt::format("{:12.6f} s  {}{}", glomers::to_ms(time) / 1000, id, text));
     kinds.push_back(kind);
   }
-  if (log.left_out() > 0)
-    lines.push_back(fmt::format("({} later messages were not recorded)", log.left_out()));
+  if (log.dropped_count() > 0)
+    lines.push_back(fmt::format("({} later messages were not recorded)", log.dropped_count()));
   return {lines, select_excerpt(lines, kinds, has_error)};
 }
 

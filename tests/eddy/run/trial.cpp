@@ -28,7 +28,7 @@ CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
   if (!minimum || static_cast<double>(static_cast<float>(fraction)) >= *minimum) return result;
   result.add("availability",
              Sentence("only {:.6g} % of all operations succeeded: {}", 100 * fraction,
-                      errors_of(trial.history, "")),
+                      summarize_errors(trial.history, "")),
              {{"ok-fraction", fraction}});
   return result;
 }
@@ -178,7 +178,7 @@ Results check_test(const Trial& trial) {
   add_extra_checks(trial, checks);
 
   Results results = judge(checker, history, std::move(workload), std::move(checks), options.strict);
-  results.faults_explain = !results.passed() && faults_explain(trial, results);
+  results.is_explained_by_faults = !results.passed() && faults_explain(trial, results);
   results.notes = notes_on_trial(trial, results, passes_maelstrom);
   return results;
 }

@@ -13,7 +13,7 @@ namespace {
 
 // Errors that Maelstrom reports. ------------------------------------------------------------------
 
-/// Mentions, without words, the operations that first saw the message at each of its offsets.
+/// Returns empty text linked to the operations that first saw the message at each offset.
 Sentence sightings_of(const KafkaMessage& message) {
   Sentence sightings;
   for (const auto& [offset, op] : message.offsets) sightings += mention(*op->completion, "");
@@ -75,8 +75,8 @@ void find_lost_writes(const KafkaLog& log, CheckResult& result) {
 /// unseen: polls never returned an acknowledged message, up to the end of the history. Returns
 /// their number for each key.
 Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
-  // Maelstrom's checker also reports what the last operation polls of a key that appears only
-  // there.
+  // Maelstrom quirk: if a key first appears in the last operation, the messages polled from it also
+  // count as unseen.
   std::set<const KafkaLog*> logs;
   std::set<const KafkaLog*> new_logs;
   for (const KafkaOp& op : history.ops) {
@@ -366,7 +366,7 @@ void add_cycle(const KafkaHistory& history, const std::vector<Dependency>& cycle
              {{"steps", steps}});
 }
 
-/// Finds operations that precede themselves.
+/// Finds dependency cycles between operations.
 void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   const TxnGraph graph = build_graph(history);
   if (!graph.has_data_edges && !graph.has_realtime_edges)

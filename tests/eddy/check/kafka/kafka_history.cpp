@@ -81,7 +81,7 @@ class KafkaReader {
   }
 
   KafkaMessage& message(KafkaLog& log, const Json& value) {
-    const std::size_t number = numbers_[&log].number(value);
+    const std::size_t number = numbers_[&log].intern(value);
     if (number == log.messages.size()) log.messages.push_back({&log, value});
     return log.messages[number];
   }

@@ -36,7 +36,7 @@ class KeyChecker {
   /// Returns null if the key is linearizable, and otherwise its entry in the figure "keys".
   Json check(CheckResult& result) {
     try {
-      const Linearizability found = search();
+      const LinearizabilityResult found = search();
       if (found.verdict == Verdict::invalid) return explain(found, result);
       if (found.verdict == Verdict::unknown)
         throw CheckerError("too-many-orders", "too many operations were in flight at once");
@@ -54,7 +54,7 @@ class KeyChecker {
   void check_strictly(CheckResult& result) const {
     KeyChecker strict(key_, /*strict=*/true);
     strict.ops_ = ops_;
-    const Linearizability found = strict.search();
+    const LinearizabilityResult found = strict.search();
     if (found.verdict == Verdict::invalid)
       result.add_strict_only("missing-key", strict.describe(found), {{"key", key_}});
     if (found.verdict == Verdict::unknown)
@@ -65,9 +65,9 @@ class KeyChecker {
                              {{"key", key_}});
   }
 
-  Linearizability search() {
+  LinearizabilityResult search() {
     for (const auto& [op, other] : ops_) add_operation(*op, other);
-    return linearizability(operations_, values_.number(nullptr));
+    return check_linearizability(operations_, values_.intern(nullptr));
   }
 
   /// Whether the reply says that the key has no value.
@@ -91,7 +91,7 @@ class KeyChecker {
     if (other && found_no_value(*other)) {
       has_ignored_reply_ = true;
       if (strict_) {
-        operations_.push_back({RegisterOp::Kind::read, values_.number(nullptr), 0,
+        operations_.push_back({RegisterOp::Kind::read, values_.intern(nullptr), 0,
                                static_cast<std::size_t>(op.index),
                                static_cast<std::size_t>(other->index)});
         completions_.push_back(other);
@@ -108,15 +108,15 @@ class KeyChecker {
     RegisterOp added = operation(has_end ? *other : op);
     if (added.kind == RegisterOp::Kind::read && (!has_end || value_of(*other).is_null())) return;
     added.call = static_cast<std::size_t>(op.index);
-    if (has_end) added.end = static_cast<std::size_t>(other->index);
+    if (has_end) added.ret = static_cast<std::size_t>(other->index);
     operations_.push_back(added);
     completions_.push_back(other);
   }
 
   RegisterOp operation(const Op& op) {
     const Json value = value_of(op);
-    if (op.f == "read") return {RegisterOp::Kind::read, values_.number(value)};
-    if (op.f == "write") return {RegisterOp::Kind::write, values_.number(value)};
+    if (op.f == "read") return {RegisterOp::Kind::read, values_.intern(value)};
+    if (op.f == "write") return {RegisterOp::Kind::write, values_.intern(value)};
     if (op.f != "cas")
       throw CheckerError("unknown-f",
                          client_of(op) + " did something other than read, write or cas");
@@ -125,7 +125,7 @@ class KeyChecker {
                                                 client_of(op), quote(value)));
     const Json from = value.size() > 0 ? value[0] : Json();
     const Json to = value.size() > 1 ? value[1] : Json();
-    return {RegisterOp::Kind::cas, values_.number(to), values_.number(from)};
+    return {RegisterOp::Kind::cas, values_.intern(to), values_.intern(from)};
   }
 
   /// Returns the last successful completion before this one, or null.
@@ -137,7 +137,7 @@ class KeyChecker {
   }
 
   /// Describes the read or cas that cannot be linearized.
-  Sentence describe(const Linearizability& found) const {
+  Sentence describe(const LinearizabilityResult& found) const {
     const RegisterOp& stuck = operations_[*found.stuck];
     const Op& op = *completions_[*found.stuck];
     std::vector<std::string> held;
@@ -156,7 +156,7 @@ class KeyChecker {
   /// Reports the operation that cannot be linearized, and returns the key's entry: "op" and
   /// "previous-ok" are the indices of its completion and of the one before. "orders" has an order
   /// for each value that the key may hold, as a list of [index of an invocation, resulting value].
-  Json explain(const Linearizability& found, CheckResult& result) const {
+  Json explain(const LinearizabilityResult& found, CheckResult& result) const {
     const Op& op = *completions_[*found.stuck];
     const Op* const previous = previous_ok(op);
     Json orders = Json::array();
@@ -192,7 +192,7 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
   for (std::size_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
     if (op.process == nemesis_process) continue;
-    const std::size_t number = numbers.number(key_of(op));
+    const std::size_t number = numbers.intern(key_of(op));
     if (number == keys.size()) keys.emplace_back(key_of(op), /*strict=*/false);
     keys[number].add(op, pairs[i] == unpaired ? nullptr : &history[pairs[i]]);
   }

@@ -18,14 +18,14 @@ struct Configuration {
   /// Open reads that have not found their value yet, and writes without an end that have taken
   /// effect. A configuration with fewer of these allows more continuations.
   OpSet pending;
-  std::vector<Linearizability::Step> order;  ///< the last steps that led here, if they are kept
+  std::vector<LinearizabilityResult::Step>
+      order;  ///< the last steps that led here, if they are kept
 };
 
 /// A set of configurations in which none subsumes another.
 class ConfigurationSet {
  public:
-  /// Returns false if everything that can follow this configuration can also follow one that is
-  /// already in the set.
+  /// Adds the configuration unless an existing one subsumes it. Returns whether it was added.
   bool add(const Configuration& added) {
     std::vector<Configuration>& alike = by_state_[{added.value, added.linearized}];
     for (const Configuration& other : alike)
@@ -71,12 +71,12 @@ class Search {
     configurations_.push_back({.value = initial, .linearized = {}, .pending = {}, .order = {}});
   }
 
-  Linearizability run() {
+  LinearizabilityResult run() {
     std::vector<std::pair<std::size_t, std::uint32_t>> events;  // position and operation
     for (std::uint32_t op = 0; op < ops_.size(); ++op) {
-      if (!ops_[op].end && ops_[op].is_read_only()) continue;
+      if (!ops_[op].ret && ops_[op].is_read_only()) continue;
       events.emplace_back(ops_[op].call, op);
-      if (ops_[op].end) events.emplace_back(*ops_[op].end, op);
+      if (ops_[op].ret) events.emplace_back(*ops_[op].ret, op);
     }
     std::ranges::sort(events);
     for (const auto& [position, op] : events) {
@@ -102,7 +102,7 @@ class Search {
       }
       return;
     }
-    if (!ops_[op].end) {
+    if (!ops_[op].ret) {
       const auto equivalent =
           std::find_if(open_writes_.rbegin(), open_writes_.rend(),
                        [&](std::uint32_t other) { return are_equivalent(op, other); });
@@ -146,7 +146,7 @@ class Search {
 
   bool can_follow(std::uint32_t write, const Configuration& now) const {
     if (!ops_[write].is_enabled(now.value)) return false;
-    if (ops_[write].end) return !now.linearized.test(slot_[write]);
+    if (ops_[write].ret) return !now.linearized.test(slot_[write]);
     const std::optional<std::uint32_t>& equivalent = earlier_equivalents_[write];
     return !now.pending.test(slot_[write]) && (!equivalent || now.pending.test(slot_[*equivalent]));
   }
@@ -154,7 +154,7 @@ class Search {
   Configuration after(std::uint32_t write, const Configuration& now) const {
     Configuration then = now;
     then.value = ops_[write].value;
-    (ops_[write].end ? then.linearized : then.pending).set(slot_[write]);
+    (ops_[write].ret ? then.linearized : then.pending).set(slot_[write]);
     add_step(then, write);
     settle_reads(then);
     return then;
@@ -173,7 +173,7 @@ class Search {
   void add_step(Configuration& configuration, std::uint32_t op) const {
     constexpr std::size_t max_steps = 50;
     if (!keeps_orders_) return;
-    std::vector<Linearizability::Step>& order = configuration.order;
+    std::vector<LinearizabilityResult::Step>& order = configuration.order;
     if (order.size() == max_steps) order.erase(order.begin());
     order.push_back({op, static_cast<std::uint32_t>(configuration.value)});
   }
@@ -181,13 +181,13 @@ class Search {
   /// Equal writes without an end are interchangeable, so the search tries them only in order of
   /// invocation.
   bool are_equivalent(std::uint32_t a, std::uint32_t b) const {
-    return !ops_[b].end && ops_[a].kind == ops_[b].kind && ops_[a].value == ops_[b].value &&
+    return !ops_[b].ret && ops_[a].kind == ops_[b].kind && ops_[a].value == ops_[b].value &&
            (ops_[a].kind != RegisterOp::Kind::cas || ops_[a].from == ops_[b].from);
   }
 
-  Linearizability failure(Verdict verdict, std::uint32_t op) const {
+  LinearizabilityResult failure(Verdict verdict, std::uint32_t op) const {
     if (verdict == Verdict::unknown) return {.verdict = verdict};
-    Linearizability found = {.verdict = verdict, .stuck = op};
+    LinearizabilityResult found = {.verdict = verdict, .stuck = op};
     for (const Configuration& configuration : configurations_)
       found.orders.try_emplace(configuration.value, configuration.order);
     return found;
@@ -206,10 +206,10 @@ class Search {
 
 }  // namespace
 
-Linearizability linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
-                                std::size_t max_configurations) {
+LinearizabilityResult check_linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
+                                            std::size_t max_configurations) {
   // Tracking orders is slow, and they are only needed to explain a failure.
-  const Linearizability found = Search(ops, initial, max_configurations, false).run();
+  const LinearizabilityResult found = Search(ops, initial, max_configurations, false).run();
   if (found.verdict != Verdict::invalid) return found;
   return Search(ops, initial, max_configurations, true).run();
 }

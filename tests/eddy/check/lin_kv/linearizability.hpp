@@ -20,7 +20,7 @@ struct RegisterOp {
   std::size_t call = 0;   ///< position of its invocation in the history
   /// Position of its completion. Without one, the operation may take effect at any later time or
   /// never.
-  std::optional<std::size_t> end = {};
+  std::optional<std::size_t> ret = {};
 
   /// Whether it can take effect if the register holds this value.
   bool is_enabled(std::size_t held) const {
@@ -30,7 +30,7 @@ struct RegisterOp {
   bool is_read_only() const { return kind == Kind::read || (kind == Kind::cas && from == value); }
 };
 
-struct Linearizability {
+struct LinearizabilityResult {
   struct Step {
     std::uint32_t op = 0;     ///< position in the list of operations
     std::uint32_t value = 0;  ///< the register's value afterwards
@@ -51,7 +51,7 @@ struct Linearizability {
 /// (just-in-time linearization; G. Lowe, Testing for linearizability, 2017). The time is linear in
 /// the number of operations, but exponential in those that are open at the same time. If there are
 /// more than `max_configurations`, or more than 256 open operations, the verdict is unknown.
-Linearizability linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
-                                std::size_t max_configurations = 200'000);
+LinearizabilityResult check_linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
+                                            std::size_t max_configurations = 200'000);
 
 }  // namespace eddy

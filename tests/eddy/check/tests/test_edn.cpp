@@ -17,7 +17,7 @@ std::string history_error(const F& read) {
 }
 
 History read_edn_history(const std::string& edn) {
-  return read_history(json_lines(edn));
+  return read_history(edn_to_jsonl(edn));
 }
 
 }  // namespace
@@ -82,7 +82,7 @@ TEST_CASE("an EDN history is recognized by how it begins") {
 }
 
 TEST_CASE("an EDN text that is not a history is refused with the number of the op") {
-  CHECK(history_error([] { json_lines("{:f :read} :oh"); }) ==
+  CHECK(history_error([] { edn_to_jsonl("{:f :read} :oh"); }) ==
         "after 1 ops: an op must be a map, not \"oh\"");
-  CHECK(contains(history_error([] { json_lines("{:f :read} {:f 1"); }), "after 1 ops: "));
+  CHECK(contains(history_error([] { edn_to_jsonl("{:f :read} {:f 1"); }), "after 1 ops: "));
 }

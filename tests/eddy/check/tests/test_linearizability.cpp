@@ -26,13 +26,13 @@ RegisterOp cas_of(std::size_t from, std::size_t to, std::size_t call,
 
 /// Tries all orders.
 bool has_order(const std::vector<RegisterOp>& ops, std::vector<bool>& done, std::size_t held) {
-  const auto is_left = [&](std::size_t i) { return !done[i] && ops[i].end; };
+  const auto is_left = [&](std::size_t i) { return !done[i] && ops[i].ret; };
   bool all_done = true;
   std::size_t first_end = SIZE_MAX;
   for (std::size_t i = 0; i < ops.size(); ++i)
     if (is_left(i)) {
       all_done = false;
-      first_end = std::min(first_end, *ops[i].end);
+      first_end = std::min(first_end, *ops[i].ret);
     }
   if (all_done) return true;
   for (std::size_t i = 0; i < ops.size(); ++i) {
@@ -56,7 +56,7 @@ std::vector<RegisterOp> draw_ops(Random& random) {
     std::optional<std::size_t>& mine = open[random.below(processes)];
     if (mine) {
       const bool is_lost = ops[*mine].kind != RegisterOp::Kind::read && random.chance(0.2);
-      if (!is_lost) ops[*mine].end = position;
+      if (!is_lost) ops[*mine].ret = position;
       mine.reset();
       continue;
     }
@@ -69,39 +69,39 @@ std::vector<RegisterOp> draw_ops(Random& random) {
     ops.push_back(op);
   }
   std::erase_if(ops,
-                [](const RegisterOp& op) { return op.kind == RegisterOp::Kind::read && !op.end; });
+                [](const RegisterOp& op) { return op.kind == RegisterOp::Kind::read && !op.ret; });
   return ops;
 }
 
 }  // namespace
 
 TEST_CASE("operations that overlap may be in either order") {
-  CHECK(linearizability({write_of(1, 0, 3), read_of(1, 1, 2)}, initial_value).verdict ==
+  CHECK(check_linearizability({write_of(1, 0, 3), read_of(1, 1, 2)}, initial_value).verdict ==
         Verdict::valid);
-  CHECK(linearizability({write_of(1, 0, 3), read_of(0, 1, 2)}, initial_value).verdict ==
+  CHECK(check_linearizability({write_of(1, 0, 3), read_of(0, 1, 2)}, initial_value).verdict ==
         Verdict::valid);
-  const Linearizability stale =
-      linearizability({write_of(1, 0, 1), read_of(0, 2, 3)}, initial_value);
+  const LinearizabilityResult stale =
+      check_linearizability({write_of(1, 0, 1), read_of(0, 2, 3)}, initial_value);
   CHECK(stale.verdict == Verdict::invalid);
   CHECK(stale.stuck == 1);
   REQUIRE(stale.orders.size() == 1);
   CHECK(stale.orders.contains(1));
   // A write that is still open may have taken effect or not.
-  const Linearizability open =
-      linearizability({write_of(1, 0, 3), read_of(2, 1, 2)}, initial_value);
+  const LinearizabilityResult open =
+      check_linearizability({write_of(1, 0, 3), read_of(2, 1, 2)}, initial_value);
   CHECK(open.verdict == Verdict::invalid);
   CHECK(open.orders.size() == 2);
 }
 
 TEST_CASE("an operation without an end takes effect once, late, or never") {
   const RegisterOp lost = write_of(1, 0, std::nullopt);
-  CHECK(linearizability({lost, read_of(0, 1, 2), read_of(1, 3, 4)}, initial_value).verdict ==
+  CHECK(check_linearizability({lost, read_of(0, 1, 2), read_of(1, 3, 4)}, initial_value).verdict ==
         Verdict::valid);
-  CHECK(linearizability({lost, read_of(1, 1, 2), read_of(0, 3, 4)}, initial_value).verdict ==
+  CHECK(check_linearizability({lost, read_of(1, 1, 2), read_of(0, 3, 4)}, initial_value).verdict ==
         Verdict::invalid);
-  CHECK(
-      linearizability({lost, read_of(1, 1, 2), write_of(2, 3, 4), read_of(1, 5, 6)}, initial_value)
-          .verdict == Verdict::invalid);
+  CHECK(check_linearizability({lost, read_of(1, 1, 2), write_of(2, 3, 4), read_of(1, 5, 6)},
+                              initial_value)
+            .verdict == Verdict::invalid);
 }
 
 TEST_CASE("the verdict is that of trying all orders") {
@@ -113,7 +113,7 @@ TEST_CASE("the verdict is that of trying all orders") {
     std::vector<bool> done(ops.size(), false);
     const bool expected = has_order(ops, done, initial_value);
     INFO("history " << i);
-    REQUIRE((linearizability(ops, initial_value).verdict == Verdict::valid) == expected);
+    REQUIRE((check_linearizability(ops, initial_value).verdict == Verdict::valid) == expected);
     valid += expected;
   }
   // Otherwise the comparison would mean little.
@@ -125,9 +125,9 @@ TEST_CASE("orders are cut to their last 50 steps") {
   std::vector<RegisterOp> ops;
   for (std::size_t i = 0; i < 120'000; ++i) ops.push_back(write_of(i, 2 * i, 2 * i + 1));
   ops.push_back(read_of(0, 240'000, 240'001));
-  const Linearizability found = linearizability(ops, initial_value);
+  const LinearizabilityResult found = check_linearizability(ops, initial_value);
   CHECK(found.stuck == 120'000);
-  const std::vector<Linearizability::Step>& order = found.orders.at(119'999);
+  const std::vector<LinearizabilityResult::Step>& order = found.orders.at(119'999);
   REQUIRE(order.size() == 50);
   CHECK(order.front().op == 119'950);
   CHECK(order.back().op == 119'999);
@@ -152,6 +152,6 @@ TEST_CASE("many operations without an end cost little") {
     position += 20;
   }
   // If reads took effect at their end only, there would be more than 32,000 configurations.
-  CHECK(linearizability(ops, initial_value, 10'000).verdict == Verdict::valid);
-  CHECK(linearizability(ops, initial_value, 1'000).verdict == Verdict::unknown);
+  CHECK(check_linearizability(ops, initial_value, 10'000).verdict == Verdict::valid);
+  CHECK(check_linearizability(ops, initial_value, 1'000).verdict == Verdict::unknown);
 }

@@ -17,13 +17,13 @@ TEST_CASE("values are the same if value and type are equal") {
                                        large,
                                        parse_exactly("18446744073709551617")};
   for (std::size_t i = 0; i < different.size(); ++i) {
-    CHECK(numbers.number(different[i]) == i);
+    CHECK(numbers.intern(different[i]) == i);
     for (std::size_t j = 0; j < different.size(); ++j)
       CHECK(same_value(different[i], different[j]) == (i == j));
   }
-  CHECK(numbers.number("5") == 2);
-  CHECK(numbers.number(-0.0) == 4);
-  CHECK(numbers.number("6") == different.size());
+  CHECK(numbers.intern("5") == 2);
+  CHECK(numbers.intern(-0.0) == 4);
+  CHECK(numbers.intern("6") == different.size());
   CHECK(same_value({{"a", {-0.0, 1}}}, {{"a", {0.0, 1}}}));
 }
 

@@ -14,16 +14,17 @@ namespace {
 
 /// Adds a read of a version that no transaction should see. `why` follows "which c4 wrote".
 void add_dirty_read(const TxnHistory& history, const std::string& anomaly, const Txn& reader,
-                    int version, const Txn& writer, const std::string& why, TxnVerdict& verdict) {
-  verdict.add(anomaly,
-              Sentence("{} read {} from key {}, which {} {}{}", client_of(*reader.invocation),
-                       quote(history.value_of(version)), quote(history.key_of(version)),
-                       client_of(*writer.invocation), history.write_verb(), why),
-              values_of(history, version));
+                    int version, const Txn& writer, const std::string& why,
+                    AnomalyCollector& collector) {
+  collector.add(anomaly,
+                Sentence("{} read {} from key {}, which {} {}{}", client_of(*reader.invocation),
+                         quote(history.value_of(version)), quote(history.key_of(version)),
+                         client_of(*writer.invocation), history.write_verb(), why),
+                values_of(history, version));
 }
 
 /// G1a: a successful transaction read what a failed one wrote.
-void find_reads_of_failed_writes(const TxnHistory& history, TxnVerdict& verdict) {
+void find_reads_of_failed_writes(const TxnHistory& history, AnomalyCollector& collector) {
   std::unordered_map<int, const Txn*> writers;  // by version
   for (const Txn& txn : history.txns)
     for (const MicroOp& micro_op : txn.completed)
@@ -39,14 +40,14 @@ void find_reads_of_failed_writes(const TxnHistory& history, TxnVerdict& verdict)
         if (writer == writers.end()) continue;
         if (history.has_lists && !reported.insert(version).second) continue;
         add_dirty_read(history, "G1a", txn, version, *writer->second,
-                       " in a transaction that failed.", verdict);
+                       " in a transaction that failed.", collector);
       }
     }
   }
 }
 
 /// G1b: a transaction read a version that its writer went on to overwrite.
-void find_intermediate_reads(const TxnHistory& history, TxnVerdict& verdict) {
+void find_intermediate_reads(const TxnHistory& history, AnomalyCollector& collector) {
   // For each version, the last transaction that overwrote it itself, and the op that shows this.
   std::unordered_map<int, std::pair<const Txn*, const Op*>> overwriters;
   for (const Txn& txn : history.txns) {
@@ -72,13 +73,13 @@ void find_intermediate_reads(const TxnHistory& history, TxnVerdict& verdict) {
       add_dirty_read(history, "G1b", txn, read.version, *writer->second.first,
                      history.has_lists ? " before another element in the same transaction."
                                        : " and replaced in the same transaction.",
-                     verdict);
+                     collector);
     }
   }
 }
 
 /// lost-update: several transactions read the same version of a key and then wrote the key.
-void find_lost_updates(const TxnHistory& history, TxnVerdict& verdict) {
+void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
   constexpr std::size_t max_shown = 8;
   using Seen = std::tuple<int, bool, std::vector<int>>;  // version, is_null, elements
   std::map<Seen, std::vector<const Txn*>> updates;
@@ -103,24 +104,24 @@ void find_lost_updates(const TxnHistory& history, TxnVerdict& verdict) {
     for (std::size_t i = 0; i < txns.size() && i < max_shown; ++i)
       names += (i == 0 ? "" : ", ") + client_of(*txns[i]->invocation);
     if (txns.size() > max_shown) names += ", ...";
-    verdict.add("lost-update",
-                Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
-                         "each other's writes: those of {}.",
-                         txns.size(), quote(history.value_of(version)),
-                         quote(history.key_of(version)), history.write_verb(), names),
-                values_of(history, version));
+    collector.add("lost-update",
+                  Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
+                           "each other's writes: those of {}.",
+                           txns.size(), quote(history.value_of(version)),
+                           quote(history.key_of(version)), history.write_verb(), names),
+                  values_of(history, version));
   }
 }
 
 /// internal-null: a read of null is followed by a read of a value. Elle's `internal` misses this.
-void find_internal_nulls(const TxnHistory& history, TxnVerdict& verdict) {
+void find_internal_nulls(const TxnHistory& history, AnomalyCollector& collector) {
   for (const Txn& txn : history.txns) {
     if (!txn.ok()) continue;
     std::map<int, bool> was_null;  // by key
     for (const MicroOp& micro_op : txn.completed) {
       bool& null_before = was_null[history.key_number(micro_op.version)];
       if (null_before && !micro_op.is_write && !history.is_initial(micro_op.version))
-        verdict.result.add_strict_only(
+        collector.result.add_strict_only(
             "internal-null",
             Sentence("{} read null and then the value {} of key {}.", client_of(*txn.invocation),
                      quote(history.value_of(micro_op.version)),
@@ -174,7 +175,7 @@ StepReason reason_of(const TxnHistory& history, const VersionOrder& order, const
 
 /// Names the transactions T1, T2, ..., starting with the first to complete, and explains each step.
 void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle& cycle,
-               TxnVerdict& verdict) {
+               AnomalyCollector& collector) {
   constexpr std::size_t max_steps_in_words = 3;
   std::vector<Dependency> steps = cycle.steps;
   std::rotate(steps.begin(), std::ranges::min_element(steps, {}, &Dependency::from), steps.end());
@@ -197,8 +198,8 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
                 (is_last ? name(0) : full_name(i + 1)) + reason.after;
   }
   if (steps.size() > max_steps_in_words) sentence += ", and so on back to T1";
-  verdict.result.add(cycle_name(steps), sentence + ". No order of the transactions allows this.",
-                     {{"steps", reasons}});
+  collector.result.add(cycle_name(steps), sentence + ". No order of the transactions allows this.",
+                       {{"steps", reasons}});
 }
 
 }  // namespace
@@ -263,7 +264,7 @@ std::string canonical_model_name(const std::string& name) {
   return canonical == canonical_names.end() ? name : canonical->second;
 }
 
-TxnVerdict::TxnVerdict(const CheckOptions& options) {
+AnomalyCollector::AnomalyCollector(const CheckOptions& options) {
   for (const std::string& name : options.consistency_models) {
     const auto model = std::ranges::find(consistency_models(), name, &ConsistencyModel::name);
     if (model == consistency_models().end())
@@ -273,7 +274,7 @@ TxnVerdict::TxnVerdict(const CheckOptions& options) {
   }
 }
 
-bool TxnVerdict::forbids(const std::string& anomaly) const {
+bool AnomalyCollector::forbids(const std::string& anomaly) const {
   return std::ranges::any_of(models_, [&](const ConsistencyModel& model) {
     if (anomaly == "internal") return model.forbids_internal;
     if (anomaly == "lost-update") return model.forbids_lost_update;
@@ -283,7 +284,7 @@ bool TxnVerdict::forbids(const std::string& anomaly) const {
   });
 }
 
-std::vector<CycleClass> TxnVerdict::cycle_classes() const {
+std::vector<CycleClass> AnomalyCollector::cycle_classes() const {
   std::vector<CycleClass> classes;
   for (const Order order : {Order::data_only, Order::process, Order::realtime})
     for (const Phenomenon phenomenon :
@@ -296,25 +297,27 @@ std::vector<CycleClass> TxnVerdict::cycle_classes() const {
   return classes;
 }
 
-void TxnVerdict::add(const std::string& anomaly, const Sentence& sentence, Json values) {
+void AnomalyCollector::add(const std::string& anomaly, const Sentence& sentence, Json values) {
   if (forbids(anomaly)) result.add(anomaly, sentence, std::move(values));
 }
 
-CheckResult check_txns(const TxnHistory& history, const VersionOrder& order, TxnVerdict& verdict) {
-  find_reads_of_failed_writes(history, verdict);
-  find_intermediate_reads(history, verdict);
-  find_lost_updates(history, verdict);
-  find_internal_nulls(history, verdict);
-  if (verdict.forbids("causality")) find_causality_violations(history, verdict);
+CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
+                       AnomalyCollector& collector) {
+  find_reads_of_failed_writes(history, collector);
+  find_intermediate_reads(history, collector);
+  find_lost_updates(history, collector);
+  find_internal_nulls(history, collector);
+  if (collector.forbids("causality")) find_causality_violations(history, collector);
 
   const TxnGraph graph = build_txn_graph(history, order);
-  const std::vector<CycleClass> classes = verdict.cycle_classes();
-  for (const Cycle& cycle : find_cycles(graph, classes)) add_cycle(history, order, cycle, verdict);
+  const std::vector<CycleClass> classes = collector.cycle_classes();
+  for (const Cycle& cycle : find_cycles(graph, classes))
+    add_cycle(history, order, cycle, collector);
   const bool has_edges = graph.has_data_edges || std::ranges::any_of(classes, [&](CycleClass kind) {
                            return (kind.order == Order::process && graph.has_process_edges) ||
                                   (kind.order == Order::realtime && graph.has_realtime_edges);
                          });
-  CheckResult& result = verdict.result;
+  CheckResult& result = collector.result;
   if (!has_edges) {
     // Maelstrom's verdict is then invalid for registers, and unknown for lists unless there is an
     // anomaly.

@@ -32,9 +32,9 @@ struct Constraint {
 /// each process that precede it.
 class CausalityChecker {
  public:
-  CausalityChecker(const TxnHistory& history, TxnVerdict& verdict)
+  CausalityChecker(const TxnHistory& history, AnomalyCollector& collector)
       : history_(history),
-        verdict_(verdict),
+        collector_(collector),
         process_(history.txns.size()),
         position_(history.txns.size()),
         causes_(history.txns.size()),
@@ -157,7 +157,7 @@ class CausalityChecker {
 
   void find_constraints(int reader, int version) {
     const int writer = writer_[version];
-    // Otherwise it is a dirty read or a garbage read.
+    // A version without a writer is a dirty or garbage read, which other checks report.
     if (writer == no_txn && !history_.is_initial(version)) return;
     for (const auto& [process, versions] : writes_[history_.key_number(version)]) {
       const auto end = std::partition_point(versions.begin(), versions.end(),
@@ -171,9 +171,9 @@ class CausalityChecker {
     }
   }
 
-  /// Adds the constraints to the causal order. Reports one for each group of transactions that then
-  /// precede each other, or a read of what was written only later. If all writers are ok, the
-  /// latter is found as a cycle.
+  /// Adds the constraints to the causal order. Reports one violation per strongly connected
+  /// component, and reads from a causally later writer whose outcome is unknown. The cycle search
+  /// covers successful writers.
   void report_contradictions() {
     for (const Constraint& constraint : constraints_)
       order_.add_edge(writer_[constraint.earlier], writer_[constraint.version], EdgeType::ww);
@@ -189,11 +189,11 @@ class CausalityChecker {
         const int writer = writer_[version];
         if (writer == no_txn || writer == reader || txn_of(writer).ok()) continue;
         if (component[writer] == component[reader] && reported.insert(component[reader]).second)
-          verdict_.add("causality",
-                       Sentence("{}, although in causal order {} {} it only later.",
-                                read_sentence(history_, txn_of(reader), version),
-                                client_of(*txn_of(writer).invocation), history_.write_verb()),
-                       values_of(history_, version));
+          collector_.add("causality",
+                         Sentence("{}, although in causal order {} {} it only later.",
+                                  read_sentence(history_, txn_of(reader), version),
+                                  client_of(*txn_of(writer).invocation), history_.write_verb()),
+                         values_of(history_, version));
       }
     }
   }
@@ -201,16 +201,16 @@ class CausalityChecker {
   void report(const Constraint& constraint) {
     const std::string value = quote(history_.value_of(constraint.earlier));
     const std::string missing = history_.has_lists ? " without " + value : "";
-    verdict_.add("causality",
-                 Sentence("{}{}, although in causal order {} had already {} {} there.",
-                          read_sentence(history_, txn_of(constraint.reader), constraint.version),
-                          missing, client_of(*txn_of(writer_[constraint.earlier]).invocation),
-                          history_.has_lists ? "appended" : "written", value),
-                 values_of(history_, constraint.version));
+    collector_.add("causality",
+                   Sentence("{}{}, although in causal order {} had already {} {} there.",
+                            read_sentence(history_, txn_of(constraint.reader), constraint.version),
+                            missing, client_of(*txn_of(writer_[constraint.earlier]).invocation),
+                            history_.has_lists ? "appended" : "written", value),
+                   values_of(history_, constraint.version));
   }
 
   const TxnHistory& history_;
-  TxnVerdict& verdict_;
+  AnomalyCollector& collector_;
 
   // By transaction.
   std::vector<std::size_t> process_;
@@ -227,8 +227,8 @@ class CausalityChecker {
 
 }  // namespace
 
-void find_causality_violations(const TxnHistory& history, TxnVerdict& verdict) {
-  CausalityChecker(history, verdict).run();
+void find_causality_violations(const TxnHistory& history, AnomalyCollector& collector) {
+  CausalityChecker(history, collector).run();
 }
 
 }  // namespace eddy

@@ -23,7 +23,7 @@ struct PathState {
 bool allows(CycleClass kind, PathState state, EdgeType type) {
   switch (type) {
     case EdgeType::ww:
-    case EdgeType::through:
+    case EdgeType::auxiliary:
       return true;
     case EdgeType::wr:
       return kind.phenomenon >= Phenomenon::g1c;
@@ -40,7 +40,7 @@ bool allows(CycleClass kind, PathState state, EdgeType type) {
 
 /// Returns the state that the edge leads to.
 PathState next_state(CycleClass kind, const Digraph::Edge& edge) {
-  const bool is_rw = edge.type == EdgeType::rw || edge.type == EdgeType::through;
+  const bool is_rw = edge.type == EdgeType::rw || edge.type == EdgeType::auxiliary;
   return {edge.to, is_rw && kind.phenomenon == Phenomenon::nonadjacent};
 }
 

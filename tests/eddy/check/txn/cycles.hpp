@@ -10,12 +10,12 @@ namespace eddy {
 
 /// The reason for an edge from T1 to T2.
 enum class EdgeType : std::uint8_t {
-  wr,       ///< T2 read what T1 wrote
-  ww,       ///< T2 overwrote what T1 wrote
-  rw,       ///< T2 overwrote what T1 read
-  through,  ///< continues an rw edge from a helper node
-  process,  ///< T2 followed T1 in the same process
-  realtime  ///< T2 started after T1 had completed
+  wr,         ///< T2 read what T1 wrote
+  ww,         ///< T2 overwrote what T1 wrote
+  rw,         ///< T2 overwrote what T1 read
+  auxiliary,  ///< continues an rw edge from a helper node
+  process,    ///< T2 followed T1 in the same process
+  realtime    ///< T2 started after T1 had completed
 };
 
 /// The data dependencies that a cycle may contain (Adya 1999), from most to least severe.
@@ -83,13 +83,13 @@ struct TxnGraph {
   int last_end = -1;  ///< the helper node of the last end_txn()
 
   bool is_txn(int node) const { return node < txn_count; }
-  /// Add the realtime edges, through a chain with one helper node per end_txn(). Must be called in
-  /// chronological order.
+  /// Adds a realtime edge from all transactions that have ended, through a chain of helper nodes.
   void begin_txn(int txn, bool is_in_graph = true);
+  /// Records a completion. Call this and begin_txn() in history order.
   void end_txn(int txn);
 };
 
-/// Transaction `from` precedes `to`. The type is never `through`.
+/// Transaction `from` precedes `to`. The type is never `auxiliary`.
 struct Dependency {
   int from = 0;
   int to = 0;

@@ -21,7 +21,7 @@ MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, Tx
   const Json& key = json[1];
   const Json& value = json.size() > 2 ? json[2] : null;
   if (json[0] == "append") {
-    const int element = history.version(key, value);
+    const int element = history.intern_version(key, value);
     if (op.type == OpType::invoke && !appended.insert(element).second)
       throw CheckerError("duplicate-appends",
                          Sentence("{} appended {} to key {}, which another append had already "
@@ -36,8 +36,8 @@ MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, Tx
   if (!value.is_null() && !value.is_array())
     throw CheckerError("not-a-list", Sentence("{} read {} from key {}, which is not a list",
                                               client_of(op), quote(value), quote(key)));
-  MicroOp read = {.is_null = value.is_null(), .version = history.version(key, nullptr)};
-  for (const Json& element : value) read.elements.push_back(history.version(key, element));
+  MicroOp read = {.is_null = value.is_null(), .version = history.intern_version(key, nullptr)};
+  for (const Json& element : value) read.elements.push_back(history.intern_version(key, element));
   if (!read.elements.empty()) read.version = read.elements.back();
   return read;
 }
@@ -63,8 +63,8 @@ TxnHistory read_append_txns(const History& history) {
 
 class ListChecker {
  public:
-  ListChecker(const TxnHistory& history, TxnVerdict& verdict)
-      : history_(history), verdict_(verdict), longest_(history.keys.size()) {
+  ListChecker(const TxnHistory& history, AnomalyCollector& collector)
+      : history_(history), collector_(collector), longest_(history.keys.size()) {
     for (const Txn& txn : history_.txns)
       for (const MicroOp& micro_op : txn.completed) {
         List& longest = longest_[history_.key_number(micro_op.version)];
@@ -134,7 +134,7 @@ class ListChecker {
                        quote(history_.key_of(element)), quote(history_.value_of(element))));
         if (writer->second->failed()) dirty = element;
         if (dirty < 0 || !writer->second->ok()) continue;
-        verdict_.add(
+        collector_.add(
             "dirty-update",
             Sentence("{} appended {} to key {} after {}, which {} appended in a "
                      "transaction that failed.",
@@ -153,10 +153,10 @@ class ListChecker {
     const List& longest = longest_[key];
     if (std::equal(read.elements.begin(), read.elements.end(), longest.begin())) return;
     if (!incompatible_keys_.insert(key).second) return;
-    verdict_.add("incompatible-order",
-                 Sentence("{}, which is not a prefix of {}, another list that was read.",
-                          read_text(txn, read), quote(history_.list_of(longest))),
-                 {{"key", history_.key_of(read.version)}});
+    collector_.add("incompatible-order",
+                   Sentence("{}, which is not a prefix of {}, another list that was read.",
+                            read_text(txn, read), quote(history_.list_of(longest))),
+                   {{"key", history_.key_of(read.version)}});
   }
 
   /// `duplicate-elements`: a list contains an element twice.
@@ -169,10 +169,10 @@ class ListChecker {
     const Json& first = history_.value_of(repeated[0]);
     // Elle sorts them, and throws if they have no order.
     for (const int element : repeated) compare_values(first, history_.value_of(element));
-    verdict_.add("duplicate-elements",
-                 Sentence("{}, which has {} more than once, though it was appended once.",
-                          read_text(txn, read), quote(first)),
-                 values_of(history_, repeated[0]));
+    collector_.add("duplicate-elements",
+                   Sentence("{}, which has {} more than once, though it was appended once.",
+                            read_text(txn, read), quote(first)),
+                   values_of(history_, repeated[0]));
   }
 
   /// `future-read`: a transaction read what it appends later.
@@ -182,10 +182,10 @@ class ListChecker {
       if (micro_op.is_write) later.erase(micro_op.version);
       for (const int element : micro_op.elements) {
         if (!later.contains(element)) continue;
-        return verdict_.add("future-read",
-                            Sentence("{}, which has {} before the transaction itself appends it.",
-                                     read_text(txn, micro_op), quote(history_.value_of(element))),
-                            values_of(history_, element));
+        return collector_.add("future-read",
+                              Sentence("{}, which has {} before the transaction itself appends it.",
+                                       read_text(txn, micro_op), quote(history_.value_of(element))),
+                              values_of(history_, element));
       }
     }
   }
@@ -211,7 +211,7 @@ class ListChecker {
                                                 std::equal(expected.end.rbegin(),
                                                            expected.end.rend(), list.rbegin());
       if (!fits)
-        return verdict_.add(
+        return collector_.add(
             "internal",
             Sentence("{}, but after its own reads and appends the list should {} {}.",
                      read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
@@ -232,7 +232,7 @@ class ListChecker {
       const auto missing =
           std::ranges::find_if(expected, [&](int element) { return !seen.contains(element); });
       if (missing == expected.end()) continue;
-      verdict_.result.add_strict_only(
+      collector_.result.add_strict_only(
           "forgotten-element",
           Sentence("{} read a list from key {} that lacks {}, though the process had already read "
                    "or appended it.",
@@ -248,7 +248,7 @@ class ListChecker {
   }
 
   const TxnHistory& history_;
-  TxnVerdict& verdict_;
+  AnomalyCollector& collector_;
   std::vector<List> longest_;  ///< the longest list that was read, by key
   std::set<int> incompatible_keys_;
   /// What the ok transactions of each process have read or appended, by key.
@@ -258,11 +258,11 @@ class ListChecker {
 }  // namespace
 
 CheckResult check_txn_list_append(const History& history, const CheckOptions& options) {
-  TxnVerdict verdict(options);
+  AnomalyCollector collector(options);
   const TxnHistory txns = read_append_txns(history);
-  ListChecker checker(txns, verdict);
+  ListChecker checker(txns, collector);
   checker.find_anomalies();
-  return check_txns(txns, checker.order_versions(), verdict);
+  return check_txns(txns, checker.order_versions(), collector);
 }
 
 }  // namespace eddy

@@ -15,7 +15,7 @@ MicroOp read_register_op(const Op& op, const Json& json, TxnHistory& history) {
     throw OpError(op, "must have a list of [\"r\" or \"w\", key, value] as its value");
   return {.is_write = json[0] == "w",
           .is_null = json[0] == "r" && json[2].is_null(),
-          .version = history.version(json[1], json[2])};
+          .version = history.intern_version(json[1], json[2])};
 }
 
 /// A transaction depends on others by its first access of a key, if that is a read, and by its last
@@ -50,7 +50,7 @@ void add_writes_after_reads(const TxnHistory& history, VersionOrder& order) {
   }
 }
 
-/// Returns the groups of versions in which each is newer than the others.
+/// Returns the strongly connected components of the version order that have more than one version.
 std::vector<std::vector<int>> cyclic_versions(const VersionOrder& order) {
   Digraph graph(static_cast<int>(order.next.size()));
   for (int version = 0; version < graph.node_count(); ++version)
@@ -67,7 +67,7 @@ std::vector<std::vector<int>> cyclic_versions(const VersionOrder& order) {
 
 /// `internal`: a read differs from the last access of the key in the same transaction. A null that
 /// was read before does not count, as in Elle.
-void find_internal(const TxnHistory& history, const Txn& txn, TxnVerdict& verdict) {
+void find_internal(const TxnHistory& history, const Txn& txn, AnomalyCollector& collector) {
   std::map<int, MicroOp> last_accesses;  // by key
   for (const MicroOp& micro_op : txn.completed) {
     const auto [last, is_first] =
@@ -76,7 +76,7 @@ void find_internal(const TxnHistory& history, const Txn& txn, TxnVerdict& verdic
     if (is_first || micro_op.is_write || before.version == micro_op.version ||
         history.is_initial(before.version))
       continue;
-    return verdict.add(
+    return collector.add(
         "internal",
         Sentence("{} right after it had {} {} there.",
                  read_sentence(history, txn, micro_op.version),
@@ -162,7 +162,7 @@ VersionOrder order_register_versions(const TxnHistory& history) {
 }
 
 CheckResult check_txn_rw_register(const History& history, const CheckOptions& options) {
-  TxnVerdict verdict(options);
+  AnomalyCollector collector(options);
   const TxnHistory txns = read_register_txns(history);
   const VersionOrder order = order_register_versions(txns);
   for (int version = 0; version < std::ssize(txns.versions); ++version)
@@ -175,19 +175,19 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
     throw CheckerError("mixed-key-types", "the keys of the history have different JSON types");
 
   for (const Txn& txn : txns.txns)
-    if (txn.ok()) find_internal(txns, txn, verdict);
+    if (txn.ok()) find_internal(txns, txn, collector);
   for (const std::vector<int>& versions : order.cyclic) {
     const Json values = txns.list_of(versions);
     const Json& key = txns.key_of(versions.front());
-    verdict.add("cyclic-versions",
-                Sentence("key {} cannot have had the values {} in any order: each was read by a "
-                         "transaction that then wrote another one.",
-                         quote(key), quote(values)),
-                {{"key", key}, {"values", values}});
+    collector.add("cyclic-versions",
+                  Sentence("key {} cannot have had the values {} in any order: each was read by a "
+                           "transaction that then wrote another one.",
+                           quote(key), quote(values)),
+                  {{"key", key}, {"values", values}});
   }
-  find_unwritten_reads(txns, verdict.result);
-  find_forgotten_keys(txns, verdict.result);
-  return check_txns(txns, order, verdict);
+  find_unwritten_reads(txns, collector.result);
+  find_forgotten_keys(txns, collector.result);
+  return check_txns(txns, order, collector);
 }
 
 }  // namespace eddy

@@ -63,10 +63,10 @@ class GraphBuilder {
     std::vector<int> back;
     for (std::size_t i = 0; i < writers.size(); ++i) {
       onward.push_back(add_helper(writers[i]));
-      if (i > 0) graph_.digraph.add_edge(onward[i - 1], onward[i], EdgeType::through);
+      if (i > 0) graph_.digraph.add_edge(onward[i - 1], onward[i], EdgeType::auxiliary);
       if (i + 1 == writers.size()) break;  // every reader that needs all writers uses onward[0]
       back.push_back(add_helper(writers[i]));
-      if (i > 0) graph_.digraph.add_edge(back[i], back[i - 1], EdgeType::through);
+      if (i > 0) graph_.digraph.add_edge(back[i], back[i - 1], EdgeType::auxiliary);
     }
     for (const int reader : readers) {
       const auto [first, last] = std::equal_range(writers.begin(), writers.end(), reader);
@@ -84,7 +84,7 @@ class GraphBuilder {
 
   int add_helper(int writer) {
     const int helper = graph_.digraph.add_node();
-    graph_.digraph.add_edge(helper, writer, EdgeType::through);
+    graph_.digraph.add_edge(helper, writer, EdgeType::auxiliary);
     return helper;
   }
 
@@ -124,13 +124,13 @@ class GraphBuilder {
 
 }  // namespace
 
-int TxnHistory::version(const Json& key, const Json& value) {
-  const std::size_t key_number = keys.number(key);
+int TxnHistory::intern_version(const Json& key, const Json& value) {
+  const std::size_t key_number = keys.intern(key);
   if (key_number == versions_by_key_.size()) {
     versions_by_key_.emplace_back();
-    version(key, nullptr);
+    intern_version(key, nullptr);
   }
-  const std::size_t value_number = values.number(value);
+  const std::size_t value_number = values.intern(value);
   const auto [number, is_new] =
       versions_by_key_[key_number].try_emplace(value_number, static_cast<int>(versions.size()));
   if (is_new) versions.push_back({static_cast<int>(key_number), value_number});

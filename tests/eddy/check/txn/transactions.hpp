@@ -52,7 +52,7 @@ struct TxnHistory {
   bool has_lists = false;  ///< keys hold lists, to which transactions append
 
   /// Returns the number of a key's version, and assigns a new number to a new version.
-  int version(const Json& key, const Json& value);
+  int intern_version(const Json& key, const Json& value);
   /// Returns the number of the key's initial version.
   int initial(int key) const { return versions_by_key_[key].at(null_); }
 
@@ -74,7 +74,7 @@ struct TxnHistory {
   }
 
  private:
-  std::size_t null_ = values.number(nullptr);
+  std::size_t null_ = values.intern(nullptr);
   std::vector<std::unordered_map<std::size_t, int>> versions_by_key_;  ///< by value
 };
 
@@ -115,10 +115,10 @@ struct ConsistencyModel {
 const std::vector<ConsistencyModel>& consistency_models();
 
 /// Collects the anomalies that the requested models forbid.
-class TxnVerdict {
+class AnomalyCollector {
  public:
   /// Throws std::invalid_argument for an unknown model.
-  explicit TxnVerdict(const CheckOptions& options);
+  explicit AnomalyCollector(const CheckOptions& options);
 
   /// Whether one of the models forbids the anomaly. Does not apply to cycles.
   bool forbids(const std::string& anomaly) const;
@@ -136,10 +136,11 @@ class TxnVerdict {
 
 /// Finds G1a, G1b, lost updates, causality violations and cycles, and adds them to what the
 /// workload's checker has found. Returns the result with the figure "anomaly-types".
-CheckResult check_txns(const TxnHistory& history, const VersionOrder& order, TxnVerdict& verdict);
+CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
+                       AnomalyCollector& collector);
 
 /// Finds reads that no causally consistent store can return.
-void find_causality_violations(const TxnHistory& history, TxnVerdict& verdict);
+void find_causality_violations(const TxnHistory& history, AnomalyCollector& collector);
 
 /// Returns "c4 of n0 read 5 from key 9", or "c4 of n0 read key 9 up to 5" for lists.
 Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version);

@@ -6,11 +6,10 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
+#include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/report/table.hpp"
-#include "tests/eddy/report/timeline.hpp"
 
 namespace fs = std::filesystem;
 using namespace eddy;
@@ -258,13 +257,13 @@ TEST_CASE("timeouts that no fault explains are listed first") {
 
 TEST_CASE("a figure beyond its limit means nothing if the machine was busy") {
   const Json wordy = {{"valid", true}, {"net", {{"servers", {{"bytes-per-op", 400}}}}}};
-  CHECK(figures_text(row_of(wordy)) == "bytes/op 400");
-  CHECK(row_of(wordy, {{"bytes/op", 300}})["verdict"] == "over limit");
+  CHECK(figures_text(make_row(wordy)) == "bytes/op 400");
+  CHECK(make_row(wordy, {{"bytes/op", 300}})["verdict"] == "over limit");
   const Json slow = {{"valid", true}, {"net", {{"servers", {{"msgs-per-op", 40}}}}}};
   const auto row_with = [&](const Json& more) {
     Json results = slow;
     results.update(more);
-    return row_of(results, {{"msgs/op", 30}});
+    return make_row(results, {{"msgs/op", 30}});
   };
   CHECK(row_with(Json::object())["verdict"] == "over limit");
   const Json busy = row_with({{"lateness", {{"matters", true}}}});
@@ -272,19 +271,19 @@ TEST_CASE("a figure beyond its limit means nothing if the machine was busy") {
   CHECK(busy["may-repeat"] == false);  // it is not a time limit
   Json busy_and_wordy = wordy;
   busy_and_wordy["lateness"]["matters"] = true;
-  CHECK(row_of(busy_and_wordy, {{"bytes/op", 300}})["may-repeat"] == false);
+  CHECK(make_row(busy_and_wordy, {{"bytes/op", 300}})["may-repeat"] == false);
   CHECK(busy["why"] == "the machine was busy, so these figures say nothing about the node");
 }
 
 TEST_CASE("an operation's latencies are figures of a table") {
   const Json results = {{"valid", true}, {"latencies", {{"read-all", {{"p99", 7}}}}}};
-  CHECK(row_of(results, {{"read-all-p99-ms", 8}})["verdict"] == "valid");
-  CHECK(row_of(results, {{"read-all-p99-ms", 6}})["verdict"] == "over limit");
-  CHECK_THROWS_AS(row_of(results, {{"read-all-p98-ms", 8}}), std::invalid_argument);
+  CHECK(make_row(results, {{"read-all-p99-ms", 8}})["verdict"] == "valid");
+  CHECK(make_row(results, {{"read-all-p99-ms", 6}})["verdict"] == "over limit");
+  CHECK_THROWS_AS(make_row(results, {{"read-all-p98-ms", 8}}), std::invalid_argument);
 }
 
 TEST_CASE("a test without a verdict has a row in a table") {
-  CHECK(row_of({{"valid", false}, {"error", "n0 exited"}})["verdict"] == "failed");
+  CHECK(make_row({{"valid", false}, {"error", "n0 exited"}})["verdict"] == "failed");
 }
 
 TEST_CASE("a test of the real Maelstrom is judged and reported") {
@@ -313,9 +312,16 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
   CHECK(fs::exists(write_report(directory.path)));
 }
 
+TEST_CASE("a test of the real Maelstrom may have an empty history") {
+  const RunDirectory directory;
+  directory.add("history.edn", "");
+  directory.add("jepsen.log", "{:workload :echo}");
+  CHECK(read_maelstrom_run(directory.path).results["options"]["concurrency"] == 0);
+}
+
 TEST_CASE("text from a node cannot add tags to a table's page") {
   const RunDirectory directory;
-  const Json row = row_of({{"valid", false}, {"why", "<!--<script>"}});
+  const Json row = make_row({{"valid", false}, {"why", "<!--<script>"}});
   write_table(directory.path, {{"title", "Tests"}, {"rows", Json::array({row})}});
   const std::string page = read_file(directory.path / "index.html");
   CHECK(contains(page, "\"invalid\""));

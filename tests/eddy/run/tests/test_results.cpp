@@ -59,7 +59,7 @@ TEST_CASE("an explanation has the operations, and the faults of their nodes") {
   CHECK(found.nodes == Texts{"n0", "n1"});
   CHECK(found.evidence ==
         Texts{"1.201 s: c2 of n1, broadcast 7, ok", "9.000 s: c1 of n0, read -> []"});
-  CHECK(found.circumstances ==
+  CHECK(found.active_faults ==
         "n0 was cut off from n1 from 0.500 s to 4.000 s. "
         "n1 was cut off from n0 n2 from 0.500 s to 4.000 s. "
         "n1 was dead from 2.000 s to 3.000 s.");
