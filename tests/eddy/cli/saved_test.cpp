@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "tests/eddy/cli/commands.hpp"
+#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/summary.hpp"

@@ -9,6 +9,7 @@
 
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cli/saved_test.hpp"
+#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/search/process_pool.hpp"

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "tests/eddy/check/faults.hpp"
+#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 

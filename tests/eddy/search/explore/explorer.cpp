@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/shrink.hpp"
 

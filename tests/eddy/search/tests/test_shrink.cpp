@@ -8,6 +8,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 #include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/run/run.hpp"
