@@ -2,8 +2,8 @@
 
 #include <stdexcept>
 
+#include "tests/eddy/cluster/in_process_host.hpp"
 #include "tests/eddy/cluster/services.hpp"
-#include "tests/eddy/cluster/simulated_host.hpp"
 
 namespace glomers {
 namespace {
@@ -24,12 +24,12 @@ const Program& solution(const std::string& challenge) {
 
 TestCluster::TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed)
     : random_(seed),
-      choices_(std::make_shared<eddy::RandomChoices>(random_.split(), eddy::Latency{1ms}, Time(0),
-                                                     eddy::Latency{})),
-      network_(loop_, choices_, eddy::Network::Delivery::ideal),
+      scheduler_(std::make_shared<eddy::RandomScheduler>(random_.split(), eddy::Latency{1ms},
+                                                         Time(0), eddy::Latency{})),
+      network_(loop_, scheduler_, eddy::Network::Delivery::ideal),
       cluster_(loop_, network_, node_ids(node_count),
                [&](const std::string& id, eddy::NodeHost::OnMessage on_message) {
-                 return std::make_unique<eddy::SimulatedHost>(loop_, random_.split(), install, id,
+                 return std::make_unique<eddy::InProcessHost>(loop_, random_.split(), install, id,
                                                               eddy::NodeLog::Options(),
                                                               std::move(on_message));
                }) {
@@ -79,7 +79,7 @@ void TestCluster::run_for(Time span) {
 }
 
 void TestCluster::set_links(eddy::Latency latency, double fault_probability) {
-  choices_->set_latency(latency);
+  scheduler_->set_latency(latency);
   network_.faults().loss = network_.faults().duplicate = fault_probability;
 }
 

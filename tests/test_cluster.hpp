@@ -9,8 +9,8 @@
 #include "glomers/program.hpp"
 #include "tests/eddy/cluster/cluster.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/in_process_host.hpp"
 #include "tests/eddy/cluster/network.hpp"
-#include "tests/eddy/cluster/simulated_host.hpp"
 
 namespace glomers {
 
@@ -79,7 +79,7 @@ class TestCluster {
 
   Random random_;
   eddy::VirtualLoop loop_;
-  std::shared_ptr<eddy::RandomChoices> choices_;
+  std::shared_ptr<eddy::RandomScheduler> scheduler_;
   eddy::Network network_;
   eddy::Cluster cluster_;
   std::int64_t last_ask_ = 0;

@@ -37,7 +37,7 @@ TEST_CASE("a history with odd values is judged, or refused with the op that make
     INFO(odd.dump());
     try {
       const LabelledCase read = read_case(odd, workload, {});
-      const CheckResult result = check(checker_of(workload), read.history, read.options);
+      const CheckResult result = check(find_checker(workload), read.history, read.options);
       REQUIRE(result.count("checker-failed") == 0);
       ++judged;
     } catch (const HistoryError&) {

@@ -378,8 +378,8 @@ TEST_CASE("the checkers of transactions find what the definitions say") {
     const History history = draw_history(draw_txns(has_lists, random), random);
     const std::vector<ConsistencyModel>& models = consistency_models();
     const ConsistencyModel& model = models[random.below(models.size())];
-    const CheckResult result = check(checker_of(has_lists ? "txn-list-append" : "txn-rw-register"),
-                                     history, {{model.name}});
+    const CheckResult result = check(
+        find_checker(has_lists ? "txn-list-append" : "txn-rw-register"), history, {{model.name}});
     if (result.verdict() == Verdict::unknown) continue;
     const std::vector<std::string> anomalies = result.kinds();
     const bool is_broken = std::any_of(anomalies.begin(), anomalies.end(), is_cycle_or_causality);

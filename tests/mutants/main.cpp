@@ -77,7 +77,7 @@ std::string sweep(Hunt hunt) {
     if (trial.traffic.messages_per_operation() > hunt.max_messages) anomalies.insert("messages");
     if (trial.traffic.bytes_per_operation() > hunt.max_bytes) anomalies.insert("bytes");
     if (anomalies.empty() || results.is_inconclusive()) continue;
-    return "seed " + std::to_string(hunt.test.seed) + ": " + eddy::joined(anomalies, ", ");
+    return "seed " + std::to_string(hunt.test.seed) + ": " + eddy::join(anomalies, ", ");
   }
   return "";
 }

@@ -2,7 +2,7 @@
 
 #include "tests/eddy/check/checker.hpp"
 
-// The functions that make up the built-in checkers. Use them through checker_of().
+// The functions that make up the built-in checkers. Use them through find_checker().
 
 namespace eddy {
 

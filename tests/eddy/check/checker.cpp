@@ -34,8 +34,8 @@ const std::vector<Checker>& built_in_checkers() {
 
 /// Compares two integers of any length.
 int compare_integers(const Json& a, const Json& b) {
-  std::string x = json_text(a);
-  std::string y = json_text(b);
+  std::string x = dump_json(a);
+  std::string y = dump_json(b);
   if (x.starts_with('-') != y.starts_with('-')) return x.starts_with('-') ? -1 : 1;
   if (x.starts_with('-')) std::swap(x, y);
   if (x.size() != y.size()) return x.size() < y.size() ? -1 : 1;
@@ -57,24 +57,24 @@ std::string mismatch(const Op& request, const Op& reply) {
   if (reply.type != OpType::ok) return "";
   if (!reply.unrequested.empty())
     return fmt::format(" received the keys {}, which it had not requested.",
-                       quote(reply.unrequested));
+                       short_json(reply.unrequested));
   if (reply.f != "txn" || !request.value.is_array()) return "";
   const Json& requested = request.value;
   const Json& got = reply.value;
   if (std::equal(got.begin(), got.end(), requested.begin(), requested.end(), step_matches))
     return "";
-  return fmt::format(" requested {} and received {}.", quote(requested), quote(got));
+  return fmt::format(" requested {} and received {}.", short_json(requested), short_json(got));
 }
 
 }  // namespace
 
-Words workload_names() {
-  Words names;
+Strings workload_names() {
+  Strings names;
   for (const Checker& checker : built_in_checkers()) names.push_back(checker.name);
   return names;
 }
 
-const Checker& checker_of(const std::string& workload) {
+const Checker& find_checker(const std::string& workload) {
   for (const Checker& checker : built_in_checkers())
     if (checker.name == workload) return checker;
   throw std::invalid_argument(fmt::format("there is no workload '{}'", workload));
@@ -125,7 +125,7 @@ int compare_values(const Json& a, const Json& b) {
                          (a.is_boolean() && b.is_boolean());
   if (!same_type)
     throw CheckerError("not-comparable",
-                       Sentence("{} and {} cannot be compared", quote(a), quote(b)));
+                       Sentence("{} and {} cannot be compared", short_json(a), short_json(b)));
   return a < b ? -1 : (b < a ? 1 : 0);
 }
 

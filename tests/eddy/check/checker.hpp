@@ -11,7 +11,7 @@
 // A checker decides whether a history is correct for its workload:
 //
 //   const History history = read_history(text);
-//   const CheckResult result = check(checker_of("lin-kv"), history);
+//   const CheckResult result = check(find_checker("lin-kv"), history);
 //   if (result.verdict() != Verdict::valid) std::cout << to_json(result);
 //
 // results.hpp adds the checks that apply to every workload, and explains failures.
@@ -20,18 +20,18 @@ namespace eddy {
 
 struct CheckOptions {
   /// The models that transactions must satisfy. See consistency_model_names().
-  std::vector<std::string> consistency_models = {"strict-serializable"};
+  Strings consistency_models = {"strict-serializable"};
 };
 
 /// Returns the valid names for CheckOptions::consistency_models.
-Words consistency_model_names();
+Strings consistency_model_names();
 
 /// Resolves Elle's aliases: "PL-2" becomes "read-committed". Returns other names unchanged.
 std::string canonical_model_name(const std::string& name);
 
 /// The nodes and the network latency, for Checker::check_propagation.
 struct NetworkInfo {
-  std::vector<std::string> nodes;
+  Strings nodes;
   Time latency{0};  ///< the mean latency of a message
 };
 
@@ -47,7 +47,7 @@ struct Checker {
   std::string name;  ///< the workload's name
 
   /// The workload's operation names other than `read`, for require_workload(). Empty: accept any.
-  Words operations = {};
+  Strings operations = {};
 
   /// The main check. Call it through eddy::check().
   std::function<CheckResult(const History&, const CheckOptions&)> check;
@@ -63,17 +63,17 @@ struct Checker {
 };
 
 /// Returns the names of the built-in workloads.
-Words workload_names();
+Strings workload_names();
 
 /// Returns the checker of a built-in workload. Throws std::invalid_argument for any other name.
-const Checker& checker_of(const std::string& workload);
+const Checker& find_checker(const std::string& workload);
 
 /// Throws HistoryError if the history has operations other than reads, but none of
 /// Checker::operations. The checker would ignore them, and might call the history valid.
 void require_workload(const Checker& checker, const History& history);
 
 /// Runs the checker, and also reports replies that do not match their requests. The built-in
-/// checkers return the same verdicts and figures as Maelstrom's. The verdict is unknown if the
+/// checkers return the same verdicts and metrics as Maelstrom's. The verdict is unknown if the
 /// checker fails. Throws HistoryError if the history is malformed.
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options = {});
 

@@ -46,7 +46,7 @@ Json most_frequent(const Duplicates& duplicates) {
 
 void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
   Sentence sentence("{} got the id {}, which {} had already received.", client_of(*ops[1]),
-                    quote(id), client_of(*ops[0]));
+                    short_json(id), client_of(*ops[0]));
   if (ops.size() > 2) sentence += Sentence(" It was generated {} times.", ops.size());
   result.add("duplicated", sentence, {{"id", id}});
 }
@@ -59,13 +59,13 @@ CheckResult check_echo(const History& history, const CheckOptions&) {
     if (reply.type == OpType::info) continue;
     const Json echoed = reply.value.is_object() ? reply.value.value("echo", Json()) : Json();
     if (same_value(request.value, echoed)) continue;
-    const std::string got = reply.type == OpType::ok ? quote(echoed)
+    const std::string got = reply.type == OpType::ok ? short_json(echoed)
                             : reply.error.is_null()  ? "an error"
-                                                     : "the error " + quote(reply.error);
-    result.add("echo",
-               Sentence("{} sent {} and got {}.", client_of(request), quote(request.value), got));
+                                                     : "the error " + short_json(reply.error);
+    result.add("echo", Sentence("{} sent {} and got {}.", client_of(request),
+                                short_json(request.value), got));
   }
-  result.figures["error-count"] = result.count("echo");
+  result.metrics["error-count"] = result.count("echo");
   return result;
 }
 
@@ -85,17 +85,17 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
   }
 
   CheckResult result;
-  result.figures = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
+  result.metrics = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
   if (const std::size_t null = numbers.intern(nullptr); null < ops_by_id.size())  // seen before
     result.add_strict_only("null-id",
                            client_of(*ops_by_id[null][0]) + " got null, which is not an id.");
   std::erase_if(ops_by_id, [](const Ops& ops) { return ops.size() < 2; });
   try {
-    result.figures["range"] = range_of(generated);
+    result.metrics["range"] = range_of(generated);
     Duplicates duplicates;
     for (const Ops& ops : ops_by_id) duplicates.emplace(ops[0]->value, ops);
-    result.figures["duplicated-count"] = duplicates.size();
-    result.figures["duplicated"] = most_frequent(duplicates);
+    result.metrics["duplicated-count"] = duplicates.size();
+    result.metrics["duplicated"] = most_frequent(duplicates);
     for (const auto& [id, ops] : duplicates) explain_duplicate(id, ops, result);
   } catch (const CheckerError& error) {
     for (const Ops& ops : ops_by_id) explain_duplicate(ops[0]->value, ops, result);

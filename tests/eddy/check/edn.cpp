@@ -80,7 +80,7 @@ class EdnReader {
     Json map = Json::object();
     while (!ends('}')) {
       const Json key = read();
-      map[key.is_string() ? key.get<std::string>() : json_text(key)] = read();
+      map[key.is_string() ? key.get<std::string>() : dump_json(key)] = read();
     }
     return map;
   }
@@ -134,9 +134,9 @@ void add_lines(Json value, std::size_t& count, std::string& lines) {
     for (Json& op : value) add_lines(std::move(op), count, lines);
     return;
   }
-  if (!value.is_object()) throw HistoryError("an op must be a map, not " + quote(value));
+  if (!value.is_object()) throw HistoryError("an op must be a map, not " + short_json(value));
   value.emplace("index", count++);
-  lines += json_text(value) + '\n';
+  lines += dump_json(value) + '\n';
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ std::string name_of_error(const Op& op) {
     return fmt::format("{} ({})", malformed_reply, op.error_text());
   const Json& name = op.error_name();
   if (name.is_null()) return "no error";
-  return name.is_string() ? abbreviate(name.get<std::string>()) : quote(name);
+  return name.is_string() ? abbreviate(name.get<std::string>()) : short_json(name);
 }
 
 /// Finds operations that failed for a reason that may explain everything else.
@@ -87,33 +87,33 @@ std::string describe_faults(const std::vector<FaultSpan>& faults, const std::vec
     end_ns = std::max(end_ns, completion.time_ns);
     if (!invocation.node.empty()) nodes.insert(invocation.node);
   }
-  std::vector<std::string> sentences;
+  Strings sentences;
   for (const FaultSpan& fault : faults) {
     if (!fault.overlaps(begin_ns, end_ns)) continue;
-    const std::string end = fault.has_ended() ? "to " + in_seconds(fault.ended_ns) : "on";
+    const std::string end = fault.has_ended() ? "to " + format_seconds(fault.ended_ns) : "on";
     for (const std::string& node : nodes)
       if (const std::string effect = fault.effect_on(node); !effect.empty())
-        sentences.push_back(
-            fmt::format("{} was {} from {} {}.", node, effect, in_seconds(fault.began_ns), end));
+        sentences.push_back(fmt::format("{} was {} from {} {}.", node, effect,
+                                        format_seconds(fault.began_ns), end));
   }
   if (const std::size_t count = sentences.size(); count > max_faults) {
     sentences.resize(max_faults);
     sentences.push_back(fmt::format("And {} more faults.", count - max_faults));
   }
-  return joined(sentences, " ");
+  return join(sentences, " ");
 }
 
 /// Describes an operation: "c4 of n0, write [3,5], ok".
 std::string describe_operation(const OpPair& op) {
   const auto& [invocation, completion] = op;
   std::string text = fmt::format("{}, {}", client_of(invocation), invocation.f);
-  if (!invocation.value.is_null()) text += " " + quote(invocation.value);
+  if (!invocation.value.is_null()) text += " " + short_json(invocation.value);
   if (&invocation == &completion) return text + ", no reply";
   const std::string error = completion.error.is_null() ? "" : ": " + name_of_error(completion);
   if (completion.type == OpType::fail) return text + ", failed" + error;
   if (completion.type == OpType::info) return text + ", outcome unknown" + error;
-  const std::string reply = quote(completion.value);
-  return text + (reply == quote(invocation.value) ? ", ok" : " -> " + reply);
+  const std::string reply = short_json(completion.value);
+  return text + (reply == short_json(invocation.value) ? ", ok" : " -> " + reply);
 }
 
 /// Returns "lost", or "lost (8 like this)".
@@ -136,7 +136,7 @@ std::vector<Explanation> explain(const History& history, const Results& results)
       ops.push_back(operation_at(history, pairs, &op - history.data()));
       if (!each.time_ns) each.time_ns = op.time_ns;
       if (ops.size() <= max_evidence)
-        each.evidence.push_back(in_seconds(op.time_ns) + ": " + describe_operation(ops.back()));
+        each.evidence.push_back(format_seconds(op.time_ns) + ": " + describe_operation(ops.back()));
     }
     if (ops.size() > max_evidence)
       each.evidence.push_back(fmt::format("and {} more operations", ops.size() - max_evidence));
@@ -165,16 +165,16 @@ Sentence summarize_errors(const History& history, const std::string& f) {
     if (!first) first = &op;
   }
   if (!first) return "no error was recorded.";
-  std::vector<std::string> counts;
+  Strings counts;
   for (const auto& [name, count] : errors) counts.push_back(fmt::format("{} {}", count, name));
   const bool has_text = !first->error_text().empty() && !first->has_error(malformed_reply);
-  const std::string text = has_text ? ": " + quote(first->error_text()) : "";
-  return Sentence("{}. The first was the {} of {}{}.", joined(counts, ", "), first->f,
+  const std::string text = has_text ? ": " + short_json(first->error_text()) : "";
+  return Sentence("{}. The first was the {} of {}{}.", join(counts, ", "), first->f,
                   client_of(*first), text);
 }
 
-std::vector<std::string> format_explanation(const Explanation& explanation) {
-  std::vector<std::string> lines = {explanation.text};
+Strings format_explanation(const Explanation& explanation) {
+  Strings lines = {explanation.text};
   if (!explanation.cause.empty()) lines.insert(lines.begin(), explanation.cause);
   lines[0].insert(0, title_of(explanation.kind, explanation.count) + ": ");
   lines.insert(lines.end(), explanation.evidence.begin(), explanation.evidence.end());
@@ -182,7 +182,7 @@ std::vector<std::string> format_explanation(const Explanation& explanation) {
   return lines;
 }
 
-std::string why(const Results& results) {
+std::string failure_summary(const Results& results) {
   if (!results.error.empty()) return results.error.substr(0, results.error.find('\n'));
   if (results.explanations.empty()) return "";
   const Explanation& first = results.explanations.front();
@@ -191,7 +191,7 @@ std::string why(const Results& results) {
     if (each.kind != first.kind) others.insert(each.kind);
   const std::string text = format_explanation(first).front();
   if (others.empty()) return text;
-  return fmt::format("{} Also: {}.", text, joined(others, ", "));
+  return fmt::format("{} Also: {}.", text, join(others, ", "));
 }
 
 std::map<std::string, std::string> strict_only_notes(const Results& results) {

@@ -29,10 +29,9 @@ Effects effects_of_cut(const Json& value) {
   }
   Effects effects;
   for (const auto& [node, by_effect] : others) {
-    std::vector<std::string> parts;
-    for (const auto& [effect, names] : by_effect)
-      parts.push_back(effect + ' ' + joined(names, " "));
-    effects[node] = joined(parts, ", ");
+    Strings parts;
+    for (const auto& [effect, names] : by_effect) parts.push_back(effect + ' ' + join(names, " "));
+    effects[node] = join(parts, ", ");
   }
   return effects;
 }
@@ -69,8 +68,8 @@ const std::vector<FaultKind>& fault_kinds() {
 
 }  // namespace
 
-std::vector<std::string> fault_names() {
-  std::vector<std::string> names;
+Strings fault_names() {
+  Strings names;
   for (const FaultKind& kind : fault_kinds()) names.push_back(kind.name);
   return names;
 }
@@ -87,7 +86,7 @@ const FaultKind* fault_begun_by(const Op& op) {
   return nullptr;
 }
 
-std::vector<std::string> faults_with(FaultKind::Trait trait, std::vector<std::string> names) {
+Strings faults_with(FaultKind::Trait trait, Strings names) {
   std::erase_if(names, [&](const std::string& name) { return !fault_kind(name).has(trait); });
   return names;
 }

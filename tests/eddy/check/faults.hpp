@@ -43,7 +43,7 @@ struct FaultKind {
 };
 
 /// Returns the names of all faults, in the order in which --help lists them.
-std::vector<std::string> fault_names();
+Strings fault_names();
 
 /// Throws std::invalid_argument if the name is unknown.
 const FaultKind& fault_kind(const std::string& name);
@@ -52,7 +52,7 @@ const FaultKind& fault_kind(const std::string& name);
 const FaultKind* fault_begun_by(const Op& op);
 
 /// Returns the named faults that have the trait.
-std::vector<std::string> faults_with(FaultKind::Trait trait, std::vector<std::string> names);
+Strings faults_with(FaultKind::Trait trait, Strings names);
 
 /// One occurrence of a fault.
 struct FaultSpan {

@@ -46,7 +46,7 @@ Json to_json(const Finding& finding) {
 }
 
 Json to_json(const CheckResult& result) {
-  Json json = result.figures;
+  Json json = result.metrics;
   json["valid"] = to_json(result.verdict());
   for (const auto& [kind, findings] : result.findings)
     for (const Finding& finding : findings) json["explanations"].push_back(to_json(finding));
@@ -74,7 +74,7 @@ void CheckResult::set_unknown(const std::string& error, const Sentence& sentence
   for (auto& [kind, examples] : findings)
     for (Finding& finding : examples) finding.severity = Severity::strict_only;
   add(error, sentence, std::move(values), Severity::unknown);
-  figures["error"] = error;
+  metrics["error"] = error;
 }
 
 Verdict CheckResult::verdict() const {
@@ -92,8 +92,8 @@ std::size_t CheckResult::count(const std::string& kind) const {
   return count;
 }
 
-std::vector<std::string> CheckResult::kinds() const {
-  std::vector<std::string> names;
+Strings CheckResult::kinds() const {
+  Strings names;
   for (const auto& [kind, examples] : findings)
     if (!examples.front().is_strict_only()) names.push_back(kind);
   return names;

@@ -16,7 +16,7 @@ namespace eddy {
 struct Sentence {
   std::string text;
   std::vector<std::int64_t> operations;  ///< their indices, in order of first mention
-  std::vector<std::string> nodes;        ///< the node of each; empty if the history has no nodes
+  Strings nodes;                         ///< the node of each; empty if the history has no nodes
 
   Sentence() = default;
   Sentence(std::string words) : text(std::move(words)) {}  // NOLINT: any text is a sentence
@@ -90,7 +90,7 @@ struct Finding {
   std::string kind;                      ///< "lost", "G1a"
   std::string text;                      ///< one or more sentences
   std::vector<std::int64_t> operations;  ///< indices of the operations that the text mentions
-  std::vector<std::string> nodes;        ///< the nodes of these operations, if known
+  Strings nodes;                         ///< the nodes of these operations, if known
   Json values = Json::object();          ///< for the report and the shrinker: "key", "value", ...
   Severity severity = Severity::invalid;
   std::size_t count = 1;  ///< the number of findings that this one represents
@@ -118,14 +118,14 @@ inline constexpr char poll_skip[] = "poll-skip";    ///< may follow "int-"; has 
 
 struct CheckResult {
   std::map<std::string, std::vector<Finding>> findings = {};  ///< the first eight of each kind
-  Json figures = Json::object();                              ///< statistics for results.json
-  std::string summary = {};  ///< the main figures, as a line for the terminal
+  Json metrics = Json::object();                              ///< statistics for results.json
+  std::string summary = {};  ///< the main metrics, as a line for the terminal
 
   void add(const std::string& kind, const Sentence& sentence, Json values = Json::object(),
            Severity severity = Severity::invalid);
   void add_strict_only(const std::string& kind, const Sentence& sentence,
                        Json values = Json::object());
-  /// Makes the verdict unknown, for a history on which Maelstrom's checker throws. Sets the figure
+  /// Makes the verdict unknown, for a history on which Maelstrom's checker throws. Sets the metric
   /// "error". Earlier findings become strict-only.
   void set_unknown(const std::string& error, const Sentence& sentence,
                    Json values = Json::object());
@@ -135,10 +135,10 @@ struct CheckResult {
   /// Returns the number of findings of this kind, including those that were not kept.
   std::size_t count(const std::string& kind) const;
   /// Returns the kinds of the findings that are not strict-only.
-  std::vector<std::string> kinds() const;
+  Strings kinds() const;
 };
 
-/// Returns the figures, with "valid" and "explanations" (the findings) added.
+/// Returns the metrics, with "valid" and "explanations" (the findings) added.
 Json to_json(const CheckResult& result);
 
 /// Thrown by a checker where Maelstrom's checker throws. check() turns it into the verdict unknown.
@@ -146,7 +146,7 @@ struct CheckerError : std::runtime_error {
   CheckerError(const char* name, const Sentence& why)
       : std::runtime_error(why.text), code(name), sentence(why) {}
 
-  const char* code;   ///< a short name, for the figure "error"
+  const char* code;   ///< a short name, for the metric "error"
   Sentence sentence;  ///< without a final period
 };
 

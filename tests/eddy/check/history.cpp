@@ -8,7 +8,7 @@ namespace eddy {
 namespace {
 
 [[noreturn]] void reject(const std::string& name, const std::string& rule, const Json& value) {
-  throw HistoryError(fmt::format("field `{}` must be {}, not {}", name, rule, quote(value)));
+  throw HistoryError(fmt::format("field `{}` must be {}, not {}", name, rule, short_json(value)));
 }
 
 const Json& field(const Json& json, const char* name) {
@@ -78,7 +78,7 @@ Json to_json(const Op& op) {
 }
 
 Op op_from_json(const Json& json) {
-  if (!json.is_object()) throw HistoryError("not a JSON object: " + quote(json));
+  if (!json.is_object()) throw HistoryError("not a JSON object: " + short_json(json));
   Op op;
   op.index = integer_field(json, "index");
   op.time_ns = time_field(json);
@@ -102,7 +102,7 @@ History read_history(const std::string& jsonl) {
   for (std::string text; std::getline(lines, text);) {
     const std::size_t line = history.size() + 1;
     try {
-      history.push_back(op_from_json(parse_exactly(text)));
+      history.push_back(op_from_json(parse_json(text)));
     } catch (const JsonError& error) {
       const std::size_t at = std::min(error.byte, text.size());
       const std::string rest =
@@ -118,7 +118,7 @@ History read_history(const std::string& jsonl) {
 
 std::string to_jsonl(const History& history) {
   std::string text;
-  for (const Op& op : history) text += json_text(to_json(op)) + '\n';
+  for (const Op& op : history) text += dump_json(to_json(op)) + '\n';
   return text;
 }
 
@@ -161,7 +161,7 @@ const Op* find_op(const History& history, std::int64_t index) {
   return op != history.end() && op->index == index ? &*op : nullptr;
 }
 
-std::string in_seconds(std::int64_t time_ns) {
+std::string format_seconds(std::int64_t time_ns) {
   return fmt::format("{:.3f} s", static_cast<double>(time_ns) * 1e-9);
 }
 

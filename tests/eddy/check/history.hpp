@@ -105,7 +105,7 @@ std::vector<OpPair> completed_ops(const History& history);
 const Op* find_op(const History& history, std::int64_t index);
 
 /// Formats a time as "1.204 s".
-std::string in_seconds(std::int64_t time_ns);
+std::string format_seconds(std::int64_t time_ns);
 
 /// Reads an EDN value, such as Maelstrom's results.edn, as JSON. Keywords and symbols become
 /// strings, without their leading colon and trailing question mark. All map keys become strings.

@@ -108,7 +108,7 @@ bool is_long_integer(const Json& json) {
   return json.is_string() && json.get_ref<const std::string&>().starts_with(long_integer_mark);
 }
 
-Json parse_exactly(std::string_view text, std::size_t levels, bool* has_more) {
+Json parse_json(std::string_view text, std::size_t levels, bool* has_more) {
   ExactParser parser(levels, has_more);
   Json::sax_parse(text, &parser);
   return parser.take_value();
@@ -116,35 +116,35 @@ Json parse_exactly(std::string_view text, std::size_t levels, bool* has_more) {
 
 std::optional<Json> try_parse(std::string_view text) {
   try {
-    return parse_exactly(text);
+    return parse_json(text);
   } catch (const JsonError&) {
     return std::nullopt;
   }
 }
 
-std::string json_text(const Json& json, int indent) {
+std::string dump_json(const Json& json, int indent) {
   return with_long_integers(json.dump(indent, ' ', false, Json::error_handler_t::replace));
 }
 
-std::string json_text(const glomers::Message& message) {
+std::string dump_json(const glomers::Message& message) {
   return with_long_integers(to_line(message));
 }
 
 std::string canonical_text(const Json& value) {
-  std::string text = json_text(value);
-  return text.find("-0.0") == std::string::npos ? text : json_text(without_minus_zero(value));
+  std::string text = dump_json(value);
+  return text.find("-0.0") == std::string::npos ? text : dump_json(without_minus_zero(value));
 }
 
 std::size_t text_size(const Json& json) {
   const auto string_size = [](const std::string& text) {
     const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
-    return std::ranges::all_of(text, is_plain) ? text.size() + 2 : json_text(Json(text)).size();
+    return std::ranges::all_of(text, is_plain) ? text.size() + 2 : dump_json(Json(text)).size();
   };
   if (json.is_string()) return string_size(json.get_ref<const std::string&>());
   if (is_int64(json)) return fmt::format_int(json.get<std::int64_t>()).size();
   if (json.is_null()) return 4;
   if (json.is_boolean()) return json.get<bool>() ? 4 : 5;
-  if (!json.is_structured()) return json_text(json).size();
+  if (!json.is_structured()) return dump_json(json).size();
   std::size_t size = 1 + std::max<std::size_t>(json.size(), 1);  // brackets and commas
   for (auto part = json.begin(); part != json.end(); ++part)
     size += (json.is_object() ? string_size(part.key()) + 1 : 0) + text_size(*part);
@@ -155,12 +155,12 @@ bool same_value(const Json& a, const Json& b) {
   return canonical_text(a) == canonical_text(b);
 }
 
-std::string quote(const Json& value) {
-  return abbreviate(json_text(value));
+std::string short_json(const Json& value) {
+  return abbreviate(dump_json(value));
 }
 
 std::string key_name(const Json& key) {
-  return is_text(key) ? key.get<std::string>() : json_text(key);
+  return is_text(key) ? key.get<std::string>() : dump_json(key);
 }
 
 std::size_t Interner::intern(const Json& value) {

@@ -33,8 +33,8 @@ inline std::string_view type_of(const Json& body) {
 }
 
 // Checkers compare integers of any length, but nlohmann::json stores at most 64 bits. So
-// parse_exactly() stores a longer one as a string of its digits that begins with this mark, a
-// Unicode noncharacter that it removes from all other strings. json_text() prints the number again.
+// parse_json() stores a longer one as a string of its digits that begins with this mark, a
+// Unicode noncharacter that it removes from all other strings. dump_json() prints the number again.
 inline constexpr std::string_view long_integer_mark = "\uFDD0";
 
 bool is_long_integer(const Json& json);
@@ -63,14 +63,13 @@ inline constexpr std::size_t max_message_nesting = 500;
 
 /// Parses JSON with integers of any length. Throws JsonError. If `has_more` is not null, trailing
 /// text after an object sets it and is not an error.
-Json parse_exactly(std::string_view text, std::size_t levels = max_nesting,
-                   bool* has_more = nullptr);
+Json parse_json(std::string_view text, std::size_t levels = max_nesting, bool* has_more = nullptr);
 std::optional<Json> try_parse(std::string_view text);
 
 /// Serializes the value. Invalid UTF-8 becomes U+FFFD.
-std::string json_text(const Json& json, int indent = -1);
-std::string json_text(const glomers::Message& message);
-/// Returns json_text(json).size(), but much faster.
+std::string dump_json(const Json& json, int indent = -1);
+std::string dump_json(const glomers::Message& message);
+/// Returns dump_json(json).size(), but much faster.
 std::size_t text_size(const Json& json);
 
 /// Equality as in Maelstrom: 5, 5.0 and "5" are three values; -0.0 and 0.0 are one.
@@ -79,7 +78,7 @@ bool same_value(const Json& a, const Json& b);
 std::string canonical_text(const Json& value);
 
 /// Serializes the value for a message, and abbreviates it.
-std::string quote(const Json& value);
+std::string short_json(const Json& value);
 
 /// Returns the value as the key of a JSON object: 3 and "3" both become "3".
 std::string key_name(const Json& key);

@@ -12,10 +12,9 @@ namespace eddy {
 namespace {
 
 /// Returns the nodes that `start` can reach over links that are not cut.
-std::set<std::string> reachable(const std::string& start, const std::vector<std::string>& nodes,
-                                const Cut& cut) {
+std::set<std::string> reachable(const std::string& start, const Strings& nodes, const Cut& cut) {
   std::set<std::string> reached = {start};
-  for (std::vector<std::string> next = {start}; !next.empty();) {
+  for (Strings next = {start}; !next.empty();) {
     const std::string from = next.back();
     next.pop_back();
     for (const std::string& to : nodes)
@@ -43,7 +42,7 @@ class StaleReads {
       start_span(partition.began_ns, partition.value.at("cut").get<Cut>());
       if (partition.has_ended()) start_span(partition.ended_ns, {});
     }
-    result.figures["stale-count"] = 0;
+    result.metrics["stale-count"] = 0;
   }
 
   /// Whether the read (an invocation) had to see a write that `node` acknowledged at `written_ns`.
@@ -63,10 +62,10 @@ class StaleReads {
     const std::int64_t connected_ns = span_at(read.time_ns).start_ns;
     result.add("stale-read",
                Sentence("{} {} {}, although the nodes had been connected since {}.",
-                        client_of(read), what, in_seconds(written_ns),
-                        connected_ns == INT64_MIN ? "the start" : in_seconds(connected_ns)),
+                        client_of(read), what, format_seconds(written_ns),
+                        connected_ns == INT64_MIN ? "the start" : format_seconds(connected_ns)),
                values);
-    result.figures["stale-count"] = result.count("stale-read");
+    result.metrics["stale-count"] = result.count("stale-read");
   }
 
   CheckResult result;
@@ -111,8 +110,8 @@ CheckResult check_value_propagation(const History& history, const NetworkInfo& n
           !stale.must_see(invocation, known->time_ns, known->node))
         continue;
       stale.add(invocation,
-                Sentence("did not read value {}, which {} had acknowledged at", quote(known->value),
-                         mention(*known, known->node)),
+                Sentence("did not read value {}, which {} had acknowledged at",
+                         short_json(known->value), mention(*known, known->node)),
                 known->time_ns, {{"value", known->value}});
     }
   }
@@ -169,7 +168,7 @@ CheckResult check_register_propagation(const History& history, const NetworkInfo
   for (const auto& [invocation, completion] : completed_ops(history)) {
     if (completion.type != OpType::ok) continue;
     for (const Json& micro_op : completion.value) {
-      const std::string key = json_text(micro_op[1]);
+      const std::string key = dump_json(micro_op[1]);
       if (micro_op[0] != "r") {
         written_ns.emplace(key, completion.time_ns);
         continue;

@@ -11,8 +11,8 @@ namespace {
 
 /// Whether a node rejected a request that it understood.
 bool is_refusal(const Op& op) {
-  static const Words refusals = {"abort", "key-does-not-exist", "key-already-exists",
-                                 "precondition-failed", "txn-conflict"};
+  static const Strings refusals = {"abort", "key-does-not-exist", "key-already-exists",
+                                   "precondition-failed", "txn-conflict"};
   return op.type == OpType::fail &&
          std::ranges::any_of(refusals, std::bind_front(&Op::has_error, &op));
 }
@@ -127,7 +127,7 @@ void check_final_ops(const History& history, Time load_end, CheckResult& result)
         Sentence("a node's final state was not checked, because none of its {} final "
                  "operations succeeded: the {} of {} ended with {}. Nodes must reply again within "
                  "10 s after the last fault.",
-                 ops.size(), first.f, client_of(first), quote(first.error)));
+                 ops.size(), first.f, client_of(first), short_json(first.error)));
   }
 }
 
@@ -197,7 +197,7 @@ Json to_json(const Results& results) {
   Json json;
   json["valid"] = to_json(results.verdict);
   json["notes"] = results.notes;
-  if (!results.passed()) json["why"] = why(results);
+  if (!results.passed()) json["why"] = failure_summary(results);
   for (const Explanation& each : results.explanations)
     json["explanations"].push_back(explanation_json(each));
   if (!results.error.empty()) {

@@ -43,7 +43,7 @@ double achieved_rate(const History& history, Time main_phase);
 struct Explanation : Finding {
   std::string source;  ///< workload_check, possible_cause or a key of Results::other_checks
   std::optional<std::int64_t> time_ns = {};  ///< the time of the first operation
-  std::vector<std::string> evidence = {};    ///< "1.204 s: c4 of n0, write [3,5], ok"
+  Strings evidence = {};                     ///< "1.204 s: c4 of n0, write [3,5], ok"
   std::string active_faults = {};            ///< describes the faults that affected its nodes
   std::string cause = {};                    ///< what the messages show, if the caller has them
   std::optional<std::size_t> message = {};   ///< the id of the message that `cause` refers to
@@ -64,7 +64,7 @@ struct Results {
   CheckResult workload;                   ///< the result of the workload's checker
   ChecksByName other_checks;              ///< "availability", "quiescence", ...
   std::vector<Explanation> explanations;  ///< why the verdict is not valid
-  std::vector<std::string> notes;         ///< sentences without a final period
+  Strings notes;                          ///< sentences without a final period
   StatsByF stats;
 
   bool is_custom = false;  ///< true for a user's own workload
@@ -120,10 +120,10 @@ std::vector<Explanation> explain(const History& history, const Results& results)
 Sentence summarize_errors(const History& history, const std::string& f);
 
 /// Returns one line: the error that ended the test, or the first explanation and the other kinds.
-std::string why(const Results& results);
+std::string failure_summary(const Results& results);
 
 /// Formats an explanation for the terminal: its cause, text, evidence and circumstances.
-std::vector<std::string> format_explanation(const Explanation& explanation);
+Strings format_explanation(const Explanation& explanation);
 
 /// Returns a note for each kind of finding that only --strict would count.
 std::map<std::string, std::string> strict_only_notes(const Results& results);

@@ -88,7 +88,7 @@ class ElementScanner {
   void on_present(const Op& invocation, const Op& completion, Element& element) {
     const auto report = [&](const std::string& kind, const Sentence& what) {
       result_.add_strict_only(
-          kind, Sentence("{} read {}{}", client_of(completion), quote(element.value), what),
+          kind, Sentence("{} read {}{}", client_of(completion), short_json(element.value), what),
           {{"value", element.value}});
     };
     if (!element.added)
@@ -160,11 +160,11 @@ void explain_lost(const Element& element, CheckResult& result) {
           : mention(known, known.node.empty() ? "a node" : known.node) + " had acknowledged it.";
   result.add(finding_kind::lost,
              Sentence("{} did not read value {}, {:.3g} s after {}", client_of(absent),
-                      quote(element.value), delay_s, proof),
+                      short_json(element.value), delay_s, proof),
              {{"value", element.value}});
 }
 
-/// `add` names the operation that adds an element. The figures are those of Jepsen, with latencies
+/// `add` names the operation that adds an element. The metrics are those of Jepsen, with latencies
 /// in whole milliseconds.
 CheckResult check_set_full(const History& history, const std::string& add) {
   CheckResult result;
@@ -186,7 +186,7 @@ CheckResult check_set_full(const History& history, const std::string& add) {
     }
   }
 
-  result.figures = {{"attempt-count", stable.size() + lost.size() + never_read.size()},
+  result.metrics = {{"attempt-count", stable.size() + lost.size() + never_read.size()},
                     {"stable-count", stable.size()},
                     {"lost", values_of(lost)},
                     {"lost-count", lost.size()},
@@ -197,11 +197,11 @@ CheckResult check_set_full(const History& history, const std::string& add) {
                     {"worst-stale", worst_of(stale)},
                     {"duplicated-count", 0}};
   if (!stable.empty()) {
-    const Json& ms = result.figures["stable-latencies"] = latency_quantiles(stable);
+    const Json& ms = result.metrics["stable-latencies"] = latency_quantiles(stable);
     result.summary = fmt::format("stable      median {}, max {} ms; {} lost, {} stale\n",
                                  ms["0.5"].dump(), ms["1"].dump(), lost.size(), stale.size());
   }
-  if (!lost.empty()) result.figures["lost-latencies"] = latency_quantiles(lost);
+  if (!lost.empty()) result.metrics["lost-latencies"] = latency_quantiles(lost);
   if (lost.empty() && stable.empty())
     result.add(finding_kind::nothing_stable,
                "no read began after a value had been acknowledged, so there is nothing to check.",
@@ -221,7 +221,7 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
     const int order = compare_values(a, b);
     if (order == 0 && !same_value(a, b))
       throw CheckerError("not-comparable", Sentence("{} and {} are different, but equal in order",
-                                                    quote(a), quote(b)));
+                                                    short_json(a), short_json(b)));
     return order < 0;
   };
   try {
@@ -234,8 +234,8 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
     return check_set_full(history, "add");
   } catch (const OpError& error) {
     const Op* const op = find_op(history, error.index);
-    throw CheckerError(
-        "invalid-op", Sentence("{} ended its {} with {}", client_of(*op), op->f, quote(op->value)));
+    throw CheckerError("invalid-op", Sentence("{} ended its {} with {}", client_of(*op), op->f,
+                                              short_json(op->value)));
   }
 }
 

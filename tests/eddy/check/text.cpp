@@ -31,7 +31,7 @@ std::string abbreviate(std::string text) {
   return text.substr(0, end).append(dots);
 }
 
-std::string printable(std::string_view text) {
+std::string escape_controls(std::string_view text) {
   std::string result;
   while (!text.empty()) {
     const unsigned first = static_cast<unsigned char>(text[0]);
@@ -61,7 +61,7 @@ bool is_utf8(std::string_view text) {
   }
 }
 
-std::string shell_word(const std::string& word) {
+std::string shell_quote(const std::string& word) {
   constexpr const char* plain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./,:=+@%";
   if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;

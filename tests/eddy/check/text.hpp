@@ -11,7 +11,7 @@
 
 namespace eddy {
 
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
 inline bool contains(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
@@ -31,7 +31,7 @@ inline std::vector<std::string> split(const std::string& text, char separator) {
 }
 
 /// Removes leading and trailing spaces, tabs and carriage returns.
-inline std::string trimmed(const std::string& text) {
+inline std::string trim(const std::string& text) {
   const auto first = text.find_first_not_of(" \t\r");
   if (first == std::string::npos) return "";
   return text.substr(first, text.find_last_not_of(" \t\r") - first + 1);
@@ -41,7 +41,7 @@ inline std::string trimmed(const std::string& text) {
 std::string abbreviate(std::string text);
 
 template <class Range>
-std::string joined(const Range& items, std::string_view separator) {
+std::string join(const Range& items, std::string_view separator) {
   return fmt::format("{}", fmt::join(items, separator));
 }
 
@@ -49,9 +49,9 @@ bool is_utf8(std::string_view text);
 
 /// Escapes control characters as "\x1b" or "\u202e" (except newlines and tabs) and invalid UTF-8 as
 /// "\xff". This keeps a node's output from controlling the terminal.
-std::string printable(std::string_view text);
+std::string escape_controls(std::string_view text);
 
 /// Quotes the text as one word of a shell command.
-std::string shell_word(const std::string& word);
+std::string shell_quote(const std::string& word);
 
 }  // namespace eddy

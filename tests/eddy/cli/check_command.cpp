@@ -16,7 +16,7 @@ namespace {
 
 /// Returns the consistency models of the test that recorded the history, or Maelstrom's default if
 /// the history is not in a test's directory.
-std::vector<std::string> models_of_test(const std::filesystem::path& history) {
+Strings models_of_test(const std::filesystem::path& history) {
   const std::filesystem::path directory = history.parent_path();
   if (!std::filesystem::exists(directory / "results.json")) return models_of_run(directory);
   return read_results(directory).at("options").at("consistency-models");
@@ -52,7 +52,7 @@ int check_command(const Arguments& args) {
   require(given.contains("workload"), "--workload is missing");
   file = find_history(file);
 
-  const Checker& checker = workload_kind(test.workload).checker;
+  const Checker& checker = find_workload(test.workload).checker;
   const std::string name = file == "-" ? "standard input" : file;
   try {
     if (!given.contains("consistency-models") && file != "-")
@@ -66,10 +66,10 @@ int check_command(const Arguments& args) {
         all.findings.insert(part.findings.begin(), part.findings.end());
       Json json = to_json(all);
       json["valid"] = to_json(results.verdict);
-      std::cout << json_text(json, 2) << '\n';
+      std::cout << dump_json(json, 2) << '\n';
     } else {
-      std::cout << summary(results) << "history     " << name << ", judged as " << checker.name
-                << '\n';
+      std::cout << format_summary(results) << "history     " << name << ", judged as "
+                << checker.name << '\n';
     }
     return exit_status_of(results.verdict);
   } catch (const std::exception& error) {

@@ -30,9 +30,9 @@ std::string schedule_command(const ExploredTest& test, const Schedule& schedule)
   defaults.time_limit_s = test.options.time_limit_s;  // this is the window
   const auto window_ms = std::lround(1000 * test.options.time_limit_s);
   return fmt::format("{} explore{} --window {} --long-fault {} --script {} --schedule {}{}",
-                     shell_word(invocation_name()), changed_options(test.options, defaults),
+                     shell_quote(invocation_name()), changed_options(test.options, defaults),
                      window_ms, test.long_fault / 1ms,
-                     shell_word(to_string(test.options, test.script)), to_string(schedule),
+                     shell_quote(to_string(test.options, test.script)), to_string(schedule),
                      format_node_arguments(test.options.node_arguments));
 }
 
@@ -80,11 +80,11 @@ int run_in_store(const ExploredTest& test, const Schedule& schedule,
   Store store(store_root, workload_name(test.options));
   SavedTest saved(store, store.directory(), schedule_command(test, schedule));
   RunTrace trace;
-  saved.run(test.options, {.director = make_director(test, schedule, trace)});
+  saved.run(test.options, {.driver = make_driver(test, schedule, trace)});
   saved.write_results({{"schedule", trace.deviations}});
   std::cout << "schedule    " << to_string(schedule) << '\n';
   for (const std::string& sentence : trace.deviations) std::cout << "  - " << sentence << '\n';
-  std::cout << summary(saved.trial());
+  std::cout << format_summary(saved.trial());
   saved.show(/*shrinks=*/false);
   return print_failures(store) ? exit_failure : exit_status_of(saved.trial().results.verdict);
 }
@@ -156,7 +156,7 @@ int explore_command(const Arguments& args) {
       {"long-fault", &long_fault_ms, "duration of each fault, in ms", 1, 1e6},
       {"schedule", &schedule, "run and show only this schedule: 12:lost,31:killed, or regular"},
       store_flag(store_root)};
-  const auto given = args.parse(concatenated({shared, own}));
+  const auto given = args.parse(concat({shared, own}));
 
   require(given.contains("workload"), "--workload is missing");
   require(!given.contains("script") || !given.contains("operations"),

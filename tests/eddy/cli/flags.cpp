@@ -52,9 +52,9 @@ OperationNumbers parse_ranges(const Flag& flag, const std::string& text) {
 
 std::string parse_word(const Flag& flag, const std::string& text) {
   const std::string word = flag.convert ? flag.convert(text) : text;
-  const Words& choices = flag.choices;
+  const Strings& choices = flag.choices;
   require(choices.empty() || contains(choices, word),
-          fmt::format("'{}' is not one of {}", word, joined(choices, ", ")));
+          fmt::format("'{}' is not one of {}", word, join(choices, ", ")));
   return word;
 }
 
@@ -71,10 +71,10 @@ void parse(const Flag& flag, const std::string& text, T& value) {
     using glomers::CrashTolerance;
     value =
         parse_word(flag, text) == "durable" ? CrashTolerance::durable : CrashTolerance::survivors;
-  } else if constexpr (std::is_same_v<T, Words>) {
+  } else if constexpr (std::is_same_v<T, Strings>) {
     value.clear();
     for (const std::string& word : split(text, ',')) {
-      value.push_back(parse_word(flag, trimmed(word)));
+      value.push_back(parse_word(flag, trim(word)));
       require(std::ranges::count(value, value.back()) == 1,
               fmt::format("'{}' is given twice", value.back()));
     }
@@ -120,7 +120,7 @@ std::string Flag::text() const {
   const Json json = value();
   if (json.is_null() || json == false) return "";
   if (json.is_string()) return json;
-  if (json.is_array()) return joined<Words>(json, ",");
+  if (json.is_array()) return join<Strings>(json, ",");
   const std::string text = json.dump();  // the shortest text that round-trips
   return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
 }
@@ -133,10 +133,10 @@ void Flag::set(const std::string& text) const {
   }
 }
 
-std::set<std::string> parse_flags(const Words& words, const std::vector<Flag>& flags,
+std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>& flags,
                                   std::string* operand) {
   std::set<std::string> given;
-  std::set<const Words*> seen_lists;  // two flags may set the same list
+  std::set<const Strings*> seen_lists;  // two flags may set the same list
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     if (word.size() < 2 || word[0] != '-') {
@@ -154,7 +154,7 @@ std::set<std::string> parse_flags(const Words& words, const std::vector<Flag>& f
     else if (!flag.is_boolean())
       text = words[i];
     given.insert(flag.name);
-    auto* const* const list = std::get_if<Words*>(&flag.variable);
+    auto* const* const list = std::get_if<Strings*>(&flag.variable);
     const bool appends = list && !seen_lists.insert(*list).second;
     flag.set(appends ? flag.text() + ',' + text : text);
   }
@@ -170,7 +170,7 @@ std::string describe(const std::vector<Flag>& flags) {
     text += flag.name + (flag.is_boolean() ? "" : " VALUE");
     if (const std::string value = flag.text(); !value.empty() && value != "0")
       text += fmt::format(" (default: {})", value);
-    const std::string choices = flag.choices.empty() ? "" : ": " + joined(flag.choices, ", ");
+    const std::string choices = flag.choices.empty() ? "" : ": " + join(flag.choices, ", ");
     std::istringstream words(flag.help + choices);
     std::size_t column = width;
     for (std::string word; words >> word; column += 1 + word.size()) {

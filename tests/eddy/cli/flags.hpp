@@ -16,7 +16,7 @@ namespace eddy {
 /// command that repeats a test all use tables of these.
 struct Flag {
   using Variable =
-      std::variant<bool*, int*, std::uint64_t*, double*, std::string*, Words*,
+      std::variant<bool*, int*, std::uint64_t*, double*, std::string*, Strings*,
                    std::optional<double>*, std::optional<OperationNumbers>*, Latency::Distribution*,
                    Network::Delivery*, std::optional<glomers::CrashTolerance>*>;
 
@@ -27,7 +27,7 @@ struct Flag {
   double max = 1e9;
   /// The allowed values; if empty, any value is allowed. For an enum, they name its values in
   /// order.
-  Words choices = {};
+  Strings choices = {};
   char letter = 0;  ///< 'w' for -w
   /// If set, converts each word of the value. May throw std::invalid_argument.
   std::string (*convert)(const std::string& word) = nullptr;
@@ -44,7 +44,7 @@ struct Flag {
 /// Parses a command line, sets the flags' variables, and returns the names of the flags that were
 /// given. If a flag is repeated, the last value wins, but lists are concatenated. One positional
 /// argument is allowed if `operand` is not null. Throws std::invalid_argument.
-std::set<std::string> parse_flags(const Words& words, const std::vector<Flag>& flags,
+std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>& flags,
                                   std::string* operand = nullptr);
 
 /// Formats the flags and their defaults for --help. Omits flags without a help text.

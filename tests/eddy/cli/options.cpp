@@ -14,8 +14,8 @@ std::vector<Flag> test_flags(TestOptions& test) {
   return {
       {.name = "workload",
        .variable = &test.workload,
-       .help = fmt::format("one of {}; or the path of a custom workload",
-                           joined(workload_names(), ", ")),
+       .help =
+           fmt::format("one of {}; or the path of a custom workload", join(workload_names(), ", ")),
        .letter = 'w'},
       {"bin", &test.bin, "the node's program (default in virtual time: this project's solution)"},
       {"simulate", &test.simulate, "run the nodes in virtual time"},
@@ -74,13 +74,13 @@ std::vector<Flag> test_flags(TestOptions& test) {
   };
 }
 
-std::vector<Flag> test_flags(TestOptions& test, const Words& names) {
+std::vector<Flag> test_flags(TestOptions& test, const Strings& names) {
   std::vector<Flag> options = test_flags(test);
   std::erase_if(options, [&](const Flag& flag) { return !contains(names, flag.name); });
   return options;
 }
 
-std::vector<Flag> concatenated(std::initializer_list<std::vector<Flag>> tables) {
+std::vector<Flag> concat(std::initializer_list<std::vector<Flag>> tables) {
   std::vector<Flag> all;
   for (const std::vector<Flag>& table : tables) all.insert(all.end(), table.begin(), table.end());
   return all;
@@ -94,7 +94,7 @@ void check_ineffective_flags(TestOptions& options, const std::set<std::string>& 
     if (given.contains(name) && !has_effect)
       options.remarks.push_back(fmt::format("--{} does nothing {}", name, why));
   };
-  const WorkloadKind& kind = workload_kind(options.workload);
+  const WorkloadSpec& kind = find_workload(options.workload);
   const std::string in_workload = "in the workload " + workload_name(options);
   remark("topology", kind.has_topology, in_workload);
   for (const char* name : {"key-count", "max-writes-per-key"})
@@ -122,7 +122,7 @@ Json to_json(TestOptions options) {
 }
 
 std::string changed_options(TestOptions options, TestOptions defaults) {
-  std::string text = fmt::format(" -w {} --seed {}", shell_word(options.workload), options.seed);
+  std::string text = fmt::format(" -w {} --seed {}", shell_quote(options.workload), options.seed);
   defaults.workload = options.workload;
   defaults.seed = options.seed;
   // A smaller test may have lost a fault, whose option would then be rejected.
@@ -139,20 +139,20 @@ std::string changed_options(TestOptions options, TestOptions defaults) {
         usual, [&](const Flag& each) { return each.name == flag.name && each.text() == value; });
     if (same != usual.end()) continue;
     text += " --" + flag.name;
-    if (!flag.is_boolean()) text += ' ' + shell_word(value);
+    if (!flag.is_boolean()) text += ' ' + shell_quote(value);
   }
   return text;
 }
 
-std::string format_node_arguments(const Words& arguments) {
+std::string format_node_arguments(const Strings& arguments) {
   std::string text;
   for (const std::string& argument : arguments)
-    text += (text.empty() ? " -- " : " ") + shell_word(argument);
+    text += (text.empty() ? " -- " : " ") + shell_quote(argument);
   return text;
 }
 
 std::string command_line(const TestOptions& options) {
-  return shell_word(invocation_name()) + " test" + changed_options(options, {}) +
+  return shell_quote(invocation_name()) + " test" + changed_options(options, {}) +
          format_node_arguments(options.node_arguments);
 }
 

@@ -15,9 +15,9 @@ namespace eddy {
 std::vector<Flag> test_flags(TestOptions& test);
 
 /// Returns only the named flags.
-std::vector<Flag> test_flags(TestOptions& test, const Words& names);
+std::vector<Flag> test_flags(TestOptions& test, const Strings& names);
 
-std::vector<Flag> concatenated(std::initializer_list<std::vector<Flag>> tables);
+std::vector<Flag> concat(std::initializer_list<std::vector<Flag>> tables);
 
 /// Handles the options that were `given` but have no effect in this test: throws
 /// std::invalid_argument for eddy's own, and adds a remark for Maelstrom's, whose command lines
@@ -33,6 +33,6 @@ std::string command_line(const TestOptions& options);
 std::string changed_options(TestOptions options, TestOptions defaults);
 
 /// Formats the node's arguments: " -- --durable", or nothing.
-std::string format_node_arguments(const Words& arguments);
+std::string format_node_arguments(const Strings& arguments);
 
 }  // namespace eddy

@@ -26,8 +26,8 @@ void SavedTest::run(const TestOptions& options, Hooks hooks) {
     store_.attempt([&] { write_messages(directory_, messages, trial_.began); });
     write_results();
     if (trial_.results.passed()) return;
-    const Timeline events = timeline(trial_, messages);
-    store_.write(directory_ / "timeline.txt", printable(joined(events.lines, "\n")) + '\n');
+    const Timeline events = build_timeline(trial_, messages);
+    store_.write(directory_ / "timeline.txt", escape_controls(join(events.lines, "\n")) + '\n');
     excerpt_ = events.excerpt;
   };
   try {
@@ -63,7 +63,7 @@ void SavedTest::write_results(const Json& extra) {
       json["lateness"] = {{"wake-ms", glomers::to_ms(trial_.lag)}, {"matters", trial_.was_busy()}};
   }
   json.update(extra);
-  store_.write(directory_ / "results.json", json_text(json, 2) + '\n');
+  store_.write(directory_ / "results.json", dump_json(json, 2) + '\n');
 }
 
 void SavedTest::show(bool shrinks) {
@@ -87,7 +87,7 @@ bool SavedTest::try_shrinking() {
       return Json::array({is_shown, store_.failures()});
     });
     if (job.error.empty()) {
-      store_.failures() = job.value[1].get<Words>();
+      store_.failures() = job.value[1].get<Strings>();
       return job.value[0];
     }
     print_notes({"no smaller test was found: " + job.error});
@@ -113,10 +113,10 @@ bool SavedTest::show_smallest() {
   }
 
   std::cout << (was_interrupted ? "smallest    (until the interrupt) " : "smallest    ")
-            << why(smallest.trial().results) << std::endl;
+            << failure_summary(smallest.trial().results) << std::endl;
   if (test.targeted && !was_interrupted)
     std::cout << "faults      "
-              << (test.faults.empty() ? "none are needed" : "it needs " + joined(test.faults, ", "))
+              << (test.faults.empty() ? "none are needed" : "it needs " + join(test.faults, ", "))
               << '\n';
   smallest.show(/*shrinks=*/false);
   return true;

@@ -41,7 +41,7 @@ class SavedTest {
   std::filesystem::path directory_;
   std::string command_;
   Trial trial_;
-  Words excerpt_;  ///< of the timeline; empty if the test passed
+  Strings excerpt_;  ///< of the timeline; empty if the test passed
 };
 
 }  // namespace eddy

@@ -32,8 +32,8 @@ namespace fs = std::filesystem;
 struct SuiteOptions {
   std::string table;  ///< a file; empty for the built-in table
   std::string bin_dir = solutions_directory();
-  Words programs;  ///< "3c=./broadcast"
-  Words only;
+  Strings programs;  ///< "3c=./broadcast"
+  Strings only;
   std::string maelstrom;
   std::string store = "store";
   bool simulate = false;
@@ -41,7 +41,7 @@ struct SuiteOptions {
   bool json = false;
 };
 
-/// A line of the table: `name title | -w workload options -- node arguments | figure<limit ...`.
+/// A line of the table: `name title | -w workload options -- node arguments | metric<limit ...`.
 struct SuiteEntry {
   std::string name;
   std::string title;
@@ -61,7 +61,7 @@ struct SuiteEntry {
   bool can_run() const { return !program.empty() || has_flag("--bin"); }
   bool uses_our_solution() const { return program.parent_path() == solutions_directory(); }
   /// The names that select this part, the most specific first: 6b-partition, 6b, 6, the workload.
-  Words names() const {
+  Strings names() const {
     return {name, name.substr(0, name.find('-')),
             name.substr(0, name.find_first_not_of("0123456789")), workload};
   }
@@ -73,8 +73,8 @@ SuiteEntry parse_part(const std::string& line) {
   SuiteEntry part;
   std::getline(std::getline(std::getline(in, name, '|'), part.options, '|'), limits);
   std::istringstream(name) >> part.name;
-  part.title = trimmed(trimmed(name).substr(part.name.size()));
-  part.options = trimmed(part.options);
+  part.title = trim(trim(name).substr(part.name.size()));
+  part.options = trim(part.options);
   std::istringstream(part.options) >> first_option >> part.workload;
   std::replace(limits.begin(), limits.end(), '<', ' ');
   std::istringstream words(limits);
@@ -86,9 +86,9 @@ SuiteEntry parse_part(const std::string& line) {
   };
   require(!part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
           "a part's name may contain only letters, digits, '_', '-' and '.': " + line);
-  require(is_well_formed, "expected 'name | -w workload ... | figure<limit': " + line);
+  require(is_well_formed, "expected 'name | -w workload ... | metric<limit': " + line);
   require(!part.has_flag("--seeds"), "a part cannot use --seeds: " + line);
-  make_row(Json::object(), part.limits);  // throws if a figure does not exist
+  make_row(Json::object(), part.limits);  // throws if a metric does not exist
   return part;
 }
 
@@ -121,7 +121,7 @@ void prepare_part(const SuiteOptions& options, SuiteEntry& part) {
   part.row = {{"name", part.name},       {"title", part.title},
               {"options", part.options}, {"program", part.program.filename().string()},
               {"verdict", "not run"},    {"why", ""},
-              {"figures", Json::array()}};
+              {"metrics", Json::array()}};
   if (!part.can_run())
     part.row["why"] = fmt::format("found no program; name one with --program {}=FILE", part.name);
 }
@@ -131,9 +131,9 @@ std::vector<SuiteEntry> read_parts(const SuiteOptions& options) {
   std::set<std::string> all_names;
   for (const std::string& line :
        split(options.table.empty() ? challenge_parts : read_file(options.table), '\n')) {
-    if (trimmed(line).empty() || line[0] == '#') continue;
+    if (trim(line).empty() || line[0] == '#') continue;
     SuiteEntry part = parse_part(line);
-    const Words names = part.names();
+    const Strings names = part.names();
     all_names.insert(names.begin(), names.end());
     if (!options.only.empty() && std::ranges::find_first_of(names, options.only) == names.end())
       continue;
@@ -168,17 +168,17 @@ Json run_part(const SuiteEntry& part, const SuiteOptions& options, const fs::pat
   fs::create_directories(store);
   const bool is_maelstrom = !options.maelstrom.empty();
   std::string command =
-      fmt::format("exec {} test --seed 1 --store {}", shell_word(executable_path().string()),
-                  shell_word(store.string()));
+      fmt::format("exec {} test --seed 1 --store {}", shell_quote(executable_path().string()),
+                  shell_quote(store.string()));
   if (is_maelstrom)  // it writes store/ into its working directory
-    command = fmt::format("cd {} && exec {} test", shell_word(store.string()),
-                          shell_word(options.maelstrom));
+    command = fmt::format("cd {} && exec {} test", shell_quote(store.string()),
+                          shell_quote(options.maelstrom));
   if (options.simulate) command += " --simulate";
-  if (!part.program.empty()) command += " --bin " + shell_word(part.program);
-  run_command(fmt::format("{} {} >{} 2>&1", command, part.options, shell_word(output.string())));
+  if (!part.program.empty()) command += " --bin " + shell_quote(part.program);
+  run_command(fmt::format("{} {} >{} 2>&1", command, part.options, shell_quote(output.string())));
 
   const fs::path latest = store / (is_maelstrom ? "store/latest" : "latest");
-  if (!fs::exists(latest)) throw std::runtime_error(trimmed(read_file(output)));
+  if (!fs::exists(latest)) throw std::runtime_error(trim(read_file(output)));
   const fs::path test = fs::canonical(latest);
   Json results = is_maelstrom ? read_maelstrom_run(test).results : read_results(test);
   if (is_maelstrom) {
@@ -194,7 +194,7 @@ Json run_part(const SuiteEntry& part, const SuiteOptions& options, const fs::pat
 void print_row(const Json& row) {
   const auto text = [&](const char* field) { return row[field].get<std::string>(); };
   std::cout << fmt::format("{:15}{:11}{:19} {}\n", text("name"), text("verdict"), text("program"),
-                           figures_text(row));
+                           format_metrics(row));
   if (!text("why").empty()) std::cout << fmt::format("{:26}{}\n", "", text("why"));
   for (const Json& note : row.value("notes", Json::array()))
     std::cout << fmt::format("{:26}note: {}\n", "", note.get<std::string>());
@@ -283,7 +283,7 @@ int run_suite(const SuiteOptions& options) {
   const Json table = {{"title", title}, {"subtitle", subtitle}, {"rows", rows}};
   write_table(store.directory(), table);
   const std::string page = (store.directory() / "index.html").string();
-  std::cout << (options.json ? json_text(table, 2) : title + "\npage  " + page) << '\n';
+  std::cout << (options.json ? dump_json(table, 2) : title + "\npage  " + page) << '\n';
   if (is_interrupted()) return exit_interrupted;
   if (count["failed"] > 0) return exit_failure;
   if (count["invalid"] + count["over limit"] > 0) return exit_invalid;

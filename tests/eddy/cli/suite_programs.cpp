@@ -17,7 +17,7 @@ namespace {
 struct ChallengeNames {
   std::string number;
   std::string workload;
-  Words words;
+  Strings words;
   std::vector<std::pair<std::string, std::string>> parts = {};  ///< words that stand for letters
 };
 
@@ -56,7 +56,7 @@ std::string normalize_name(const std::string& name) {
   return text + '-';
 }
 
-/// Returns the challenge that a normalized name is about, or null. Words count more than numbers,
+/// Returns the challenge that a normalized name is about, or null. Strings count more than numbers,
 /// because some authors number their programs from 1 to 14.
 const ChallengeNames* find_challenge(const std::string& name) {
   for (const ChallengeNames& challenge : challenge_names)

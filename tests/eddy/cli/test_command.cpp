@@ -39,7 +39,7 @@ Network::Observer network_log(bool logs_sent, bool logs_received) {
     if (sent ? !logs_sent : !logs_received) return;
     const char* what = sent ? "send" : event.kind == NetworkEvent::Kind::lost ? "lost" : "recv";
     std::cerr << fmt::format("{:12.3f} ms {} #{} {}\n", glomers::to_ms(event.time - *first), what,
-                             event.message_id, json_text(event.message));
+                             event.message_id, dump_json(event.message));
   };
 }
 
@@ -66,7 +66,7 @@ int run_once(const TestOptions& test, const RunOptions& options) {
   SavedTest saved(store, store.directory(), command_line(test));
   const auto report = [&](bool shrinks) {
     const Results& results = saved.trial().results;
-    std::cout << summary(saved.trial()) << std::flush;
+    std::cout << format_summary(saved.trial()) << std::flush;
     saved.show(shrinks);
     if (print_failures(store) || !results.error.empty()) return exit_failure;
     return exit_status_of(results.verdict);
@@ -112,8 +112,8 @@ int run_sweep(TestOptions test, SeedLimits limits, const RunOptions& options) {
                            results.failed.size());
   if (const auto& seeds = results.inconclusive; !seeds.empty())
     std::cout << fmt::format("{} were inconclusive: too few operations succeeded (seeds: {})\n",
-                             seeds.size(), abbreviate(joined(seeds, ", ")));
-  print_notes(notes(test));
+                             seeds.size(), abbreviate(join(seeds, ", ")));
+  print_notes(option_notes(test));
   print_notes(results.notes);
   for (const auto& [kind, note] : results.strict_only) print_notes({note});
   std::size_t listed = 0;
@@ -128,16 +128,16 @@ int run_sweep(TestOptions test, SeedLimits limits, const RunOptions& options) {
 }
 
 /// Appends the non-blank lines of a file to `names`.
-void read_node_names(const std::string& file, Words& names) {
+void read_node_names(const std::string& file, Strings& names) {
   std::ifstream lines(file);
   require(lines.is_open(), "--nodes-file cannot be read");
   for (std::string line; std::getline(lines, line);)
-    if (const std::string name = trimmed(line); !name.empty()) names.push_back(name);
+    if (const std::string name = trim(line); !name.empty()) names.push_back(name);
 }
 
 /// Replaces the word "default" with the default faults, and sorts the list as --help does.
-Words expand_faults(const Words& given) {
-  Words faults = fault_names();
+Strings expand_faults(const Strings& given) {
+  Strings faults = fault_names();
   std::erase_if(faults, [&](const std::string& fault) {
     return !contains(given, fault) &&
            !(contains(given, "default") && contains(default_fuzz_faults(), fault));
@@ -146,26 +146,26 @@ Words expand_faults(const Words& given) {
 }
 
 /// Returns the model that the node declares, or else the workload's default.
-Words default_fuzz_models(const TestOptions& test) {
+Strings default_fuzz_models(const TestOptions& test) {
   const auto declared = declared_guarantees(test);
   if (declared && !declared->consistency_model.empty()) return {declared->consistency_model};
-  return {workload_kind(test.workload).default_model};
+  return {find_workload(test.workload).default_model};
 }
 
 void print_coverage(const Coverage& coverage) {
   std::cout << fmt::format(
       "covered     {:.0f} s of load on {} nodes: {} operations ({} succeeded), {} messages\n",
-      coverage.load_s, joined(coverage.node_counts, ", "), coverage.operations,
+      coverage.load_s, join(coverage.node_counts, ", "), coverage.operations,
       coverage.ok_operations, coverage.messages);
-  Words counts, untried;
+  Strings counts, untried;
   for (const std::string& fault : fault_names()) {
     if (coverage.faults.contains(fault))
       counts.push_back(fmt::format("{} {}", coverage.faults.at(fault), fault));
     else
       untried.push_back(fault);
   }
-  if (!counts.empty()) std::cout << "faults      " << joined(counts, ", ") << '\n';
-  if (!untried.empty()) std::cout << "not tried   " << joined(untried, ", ") << '\n';
+  if (!counts.empty()) std::cout << "faults      " << join(counts, ", ") << '\n';
+  if (!untried.empty()) std::cout << "not tried   " << join(untried, ", ") << '\n';
 }
 
 int run_fuzz(const FuzzOptions& tests, SeedLimits limits, const RunOptions& options) {
@@ -184,9 +184,9 @@ int run_fuzz(const FuzzOptions& tests, SeedLimits limits, const RunOptions& opti
                            base.seed, results.interrupted ? " (interrupted)" : "");
   if (results.failed.empty() && results.passed > 0) {
     print_coverage(results.coverage);
-    if (workload_kind(base.workload).has_transactions)
-      std::cout << "checked     " << joined(base.consistency_models, ", ") << '\n';
-    print_notes(notes(base));
+    if (find_workload(base.workload).has_transactions)
+      std::cout << "checked     " << join(base.consistency_models, ", ") << '\n';
+    print_notes(option_notes(base));
     print_notes(results.notes);
   }
 
@@ -226,7 +226,7 @@ int test_command(const Arguments& args) {
                                      {"logging-json", &is_set, ""},
                                      {"leave-db-running", &is_set, ""},
                                      {"strict-host-key-checking", &is_set, ""}};
-  const auto given = args.parse(concatenated({test_flags(test), own, options.flags(), ignored}));
+  const auto given = args.parse(concat({test_flags(test), own, options.flags(), ignored}));
 
   if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000;
   if (!nodes_file.empty()) read_node_names(nodes_file, test.node_names);
@@ -264,7 +264,7 @@ int fuzz_command(const Arguments& args) {
   RunOptions options;
   SeedLimits limits = {.seeds = 0, .time_s = 60};
   int node_count = 0;
-  Words faults = fault_names();
+  Strings faults = fault_names();
   faults.insert(faults.begin(), "default");
   std::vector<Flag> shared =
       test_flags(test, {"workload", "bin", "crash-tolerance", "consistency-models"});
@@ -276,13 +276,13 @@ int fuzz_command(const Arguments& args) {
        .variable = &test.faults,
        .help = fmt::format(
            "faults that the node should survive, comma-separated. `default` means {}. Values",
-           joined(default_fuzz_faults(), ", ")),
+           join(default_fuzz_faults(), ", ")),
        .choices = faults},
       {"time", &limits.time_s, "stop after this many seconds; --seeds disables the default", 0.001},
       {"seeds", &limits.seeds, "stop after this many tests", 1},
       {"seed", &test.seed, "seed of the first test (default: random)", 0, 0x1p63},
       {"node-count", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
-  const auto given = args.parse(concatenated({shared, own, options.flags()}));
+  const auto given = args.parse(concat({shared, own, options.flags()}));
 
   require(given.contains("workload"), "--workload is missing");
   if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000'000;
@@ -291,7 +291,7 @@ int fuzz_command(const Arguments& args) {
   if (node_count > 0) tests.node_count = test.node_count = node_count;
   test.simulate = test.strict = true;
   test.node_arguments = args.node_args;
-  const Words named = std::exchange(test.faults, expand_faults(test.faults));
+  const Strings named = std::exchange(test.faults, expand_faults(test.faults));
   if (node_count == 1)
     for (const std::string& fault : faults_with(FaultKind::between_nodes, test.faults)) {
       require(!contains(named, fault), "--nemesis " + fault + " needs at least two nodes");

@@ -26,8 +26,7 @@ constexpr std::size_t max_flood_sample = 5000;
 
 }  // namespace
 
-Cluster::Cluster(EventLoop& loop, Network& network, std::vector<std::string> ids,
-                 const MakeHost& make_host)
+Cluster::Cluster(EventLoop& loop, Network& network, Strings ids, const MakeHost& make_host)
     : loop_(loop), network_(network), ids_(std::move(ids)) {
   network_.add(init_client, Network::Role::client,
                [this](const Message& reply) { handle_init_reply(reply); });
@@ -100,8 +99,8 @@ void Cluster::resume(const std::string& id) {
   if (member.awaits_init_ok()) set_init_timeout(id);
 }
 
-std::vector<std::string> Cluster::survivors() const {
-  std::vector<std::string> alive = ids_;
+Strings Cluster::survivors() const {
+  Strings alive = ids_;
   std::erase_if(alive, [this](const std::string& id) { return has_crashed(id); });
   return alive;
 }
@@ -113,8 +112,8 @@ bool Cluster::all_are_up() const {
   });
 }
 
-std::vector<std::string> Cluster::notes() const {
-  std::vector<std::string> notes;
+Strings Cluster::notes() const {
+  Strings notes;
   std::set<std::string> known = {""};  // all nodes run the same program, so skip repeats
   for (const auto& [id, member] : members_)
     if (const std::string note = member.host->note(); known.insert(note).second)
@@ -153,7 +152,7 @@ void Cluster::handle_output(const std::string& id, Message message) {
       member.initialized = loop_.now();
       loop_.cancel(member.init_timeout);
     } else {
-      member.wrong_reply = json_text(message);
+      member.wrong_reply = dump_json(message);
     }
   }
   for (const std::string& name : {message.src, message.dest})
@@ -161,7 +160,7 @@ void Cluster::handle_output(const std::string& id, Message message) {
       fail(FailureKind::unknown_destination, id,
            fmt::format("sent a message {} nobody: there is no '{}' in the network{}",
                        name == message.src ? "in the name of" : "to", name, maelstrom_continues),
-           json_text(message));
+           dump_json(message));
   if (message.src != id) {
     SpoofedSenders& spoofed = violations_.spoofed_senders[id];
     if (spoofed.count++ == 0) {
@@ -179,20 +178,20 @@ void Cluster::check_for_flood(const std::string& id, const Message& message) {
   if (waiting > max_queued)
     fail(FailureKind::flood, id,
          fmt::format("floods the network: {} messages are queued for {}", waiting, dest),
-         json_text(message));
+         dump_json(message));
   if (const auto receiver = members_.find(dest); receiver != members_.end())
     waiting += receiver->second.host->unread_messages();
   if (waiting < suspicious_queued) return;
   Json body = message.body;
   if (body.is_object()) body.erase("msg_id");
-  if (++flood_sample_[dest + json_text(body)] == max_repeats)
+  if (++flood_sample_[dest + dump_json(body)] == max_repeats)
     fail(FailureKind::flood, id,
          fmt::format(
              "floods the network: {} messages are queued for {}, and it has just been sent the "
              "same `{}` {} times\n"
              "  (forward each message only once, and wait before you retry)",
              waiting, dest, abbreviate(std::string(type_of(body))), max_repeats),
-         json_text(message));
+         dump_json(message));
   if (++flood_sample_size_ < max_flood_sample) return;
   flood_sample_.clear();
   flood_sample_size_ = 0;
@@ -233,7 +232,7 @@ bool Cluster::silence_if_misbehaving(const std::string& id, const Message& messa
     return silence(fmt::format("{} {} {:.1f} ms after that client had given up",
                                name == message.src ? "sent a message in the name of" : "replied to",
                                name, glomers::to_ms(late)),
-                   advice + abbreviate(json_text(message)));
+                   advice + abbreviate(dump_json(message)));
   }
   return false;
 }
@@ -243,7 +242,7 @@ void Cluster::handle_init_reply(const Message& reply) {
   if (entry == members_.end() || entry->second.state != NodeState::replied) return;
   if (type_of(reply.body) != "init_ok")
     fail(FailureKind::no_init_ok, reply.src, "did not reply to init with init_ok",
-         json_text(reply));
+         dump_json(reply));
   entry->second.state = NodeState::up;
   deliver_waiting(entry->second);
   network_.deliver_backlog(entry->first);

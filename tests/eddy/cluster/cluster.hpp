@@ -39,8 +39,7 @@ struct Violations {
 /// run() throws NodeFailure if a node violates the protocol.
 class Cluster {
  public:
-  Cluster(EventLoop& loop, Network& network, std::vector<std::string> ids,
-          const MakeHost& make_host);
+  Cluster(EventLoop& loop, Network& network, Strings ids, const MakeHost& make_host);
 
   /// Starts all nodes, and calls back when all have replied to `init`.
   void start(std::function<void()> on_ready);
@@ -54,15 +53,15 @@ class Cluster {
   void resume(const std::string& id);
 
   NodeHost& host(const std::string& id) const { return *members_.at(id).host; }
-  const std::vector<std::string>& ids() const { return ids_; }
+  const Strings& ids() const { return ids_; }
   bool has_crashed(const std::string& id) const { return members_.at(id).has_crashed; }
   /// The nodes that have not crashed.
-  std::vector<std::string> survivors() const;
+  Strings survivors() const;
   /// Whether all survivors are alive and have replied to `init`.
   bool all_are_up() const;
   const Violations& violations() const { return violations_; }
   /// Returns warnings about the nodes for the user.
-  std::vector<std::string> notes() const;
+  Strings notes() const;
 
  private:
   enum class NodeState {
@@ -103,7 +102,7 @@ class Cluster {
 
   EventLoop& loop_;
   Network& network_;
-  std::vector<std::string> ids_;
+  Strings ids_;
   std::map<std::string, Member> members_;
   Violations violations_;
   /// Counts recent messages to long queues, by receiver and body.

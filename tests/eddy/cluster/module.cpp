@@ -139,31 +139,30 @@ std::vector<ModuleSymbol> module_symbols(std::string_view file) {
 
 /// Whether the variable belongs to the compiler, the linker or a sanitizer, or may be shared.
 bool is_harmless_variable(const std::string& name) {
-  static const std::vector<std::string> prefixes = {
-      "__", ".", "DW.ref.", "completed.", "_DYNAMIC", "_GLOBAL_OFFSET_TABLE_", "_dyld_private",
-      // std::__ioinit, type information and virtual tables
-      "_ZStL8__ioinit", "_ZTI", "_ZTV"};
+  static const Strings prefixes = {"__", ".", "DW.ref.", "completed.", "_DYNAMIC",
+                                   "_GLOBAL_OFFSET_TABLE_", "_dyld_private",
+                                   // std::__ioinit, type information and virtual tables
+                                   "_ZStL8__ioinit", "_ZTI", "_ZTV"};
   const auto is_prefix = [&](const std::string& prefix) { return name.starts_with(prefix); };
   return contains(name, "shared_by_nodes") || std::ranges::any_of(prefixes, is_prefix);
 }
 
 /// Whether the shared library is part of the C or C++ runtime, or of a sanitizer.
 bool is_runtime_library(const std::string& file) {
-  static const std::vector<std::string> names = {
-      "libc",      "libm",      "libdl",     "librt",   "libpthread",
-      "libgcc_s",  "libatomic", "libstdc++", "libc++",  "libc++abi",
-      "libunwind", "libasan",   "libubsan",  "libtsan", "libclang_rt"};
+  static const Strings names = {"libc",      "libm",      "libdl",     "librt",   "libpthread",
+                                "libgcc_s",  "libatomic", "libstdc++", "libc++",  "libc++abi",
+                                "libunwind", "libasan",   "libubsan",  "libtsan", "libclang_rt"};
   return file.starts_with("ld-") || contains(names, file.substr(0, file.find('.')));
 }
 
 /// Whether the function uses process-wide state: a random generator, the environment, threads or
 /// files.
 bool uses_process_state(const std::string& name) {
-  static const std::vector<std::string> functions = {
-      "rand",     "random", "drand48",  "lrand48",        "mrand48", "setenv",
-      "putenv",   "getpid", "fork",     "pthread_create", "open",    "open64",
-      "__open_2", "openat", "openat64", "creat",          "creat64", "fopen",
-      "fopen64",  "mkdir",  "mkstemp",  "shm_open",       "dlopen"};
+  static const Strings functions = {"rand",    "random",   "drand48",  "lrand48", "mrand48",
+                                    "setenv",  "putenv",   "getpid",   "fork",    "pthread_create",
+                                    "open",    "open64",   "__open_2", "openat",  "openat64",
+                                    "creat",   "creat64",  "fopen",    "fopen64", "mkdir",
+                                    "mkstemp", "shm_open", "dlopen"};
   constexpr const char* parts_of_names[] = {"basic_filebuf",  "basic_fstream", "basic_ifstream",
                                             "basic_ofstream", "filesystem",    "_M_start_thread"};
   return contains(functions, name) || std::ranges::any_of(parts_of_names, [&](const char* part) {
@@ -217,7 +216,7 @@ const glomers::ProgramModule& load(const std::string& bin) {
 class ModuleCopy {
  public:
   /// load() must have accepted the module.
-  ModuleCopy(const std::string& module, const std::vector<std::string>& arguments)
+  ModuleCopy(const std::string& module, const Strings& arguments)
       : library_(open_copy(module), dlclose) {
     const auto* const exported =
         static_cast<const glomers::ProgramModule*>(dlsym(library_.get(), "glomers_module"));
@@ -301,9 +300,8 @@ const glomers::Program& load_program(const std::string& bin) {
                                : loaded.emplace(bin, load(bin).program()).first->second;
 }
 
-const glomers::Install& load_application(const std::string& bin,
-                                         const std::vector<std::string>& arguments) {
-  static std::map<std::pair<std::string, std::vector<std::string>>, glomers::Install> loaded;
+const glomers::Install& load_application(const std::string& bin, const Strings& arguments) {
+  static std::map<std::pair<std::string, Strings>, glomers::Install> loaded;
   const auto key = std::pair(bin, arguments);
   if (const auto known = loaded.find(key); known != loaded.end()) return known->second;
 

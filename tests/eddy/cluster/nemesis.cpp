@@ -232,7 +232,7 @@ std::size_t max_crashes(std::size_t node_count) {
   return node_count == 2 ? 1 : (node_count - 1) / 2;
 }
 
-void Nemesis::start(const std::vector<std::string>& faults) {
+void Nemesis::start(const Strings& faults) {
   for (const std::string& name : faults) {
     const FaultKind& kind = fault_kind(name);
     std::size_t count =
@@ -288,7 +288,7 @@ void Nemesis::toggle(ScheduledFault& scheduled) {
   record_(scheduled.kind.begin_f, fault.value);
 }
 
-void TargetedNemesis::start(const std::vector<std::string>& faults) {
+void TargetedNemesis::start(const Strings& faults) {
   std::uint64_t seed = seed_;
   for (const std::string& name : fault_names()) {
     ++seed;

@@ -31,7 +31,7 @@ struct Fault {
 /// Injects a fault of this kind.
 Fault inject(const FaultKind& kind, const FaultTarget& target, Random& random);
 
-using Nodes = std::vector<std::string>;
+using Nodes = Strings;
 
 struct Partition {
   std::string shape;  ///< a name for the history
@@ -67,7 +67,7 @@ class Nemesis {
         target_(target),
         record_(std::move(record)) {}
 
-  void start(const std::vector<std::string>& faults);
+  void start(const Strings& faults);
   /// Injects the remaining permanent faults, and leaves the others as they are until stop().
   void suspend();
   /// Heals all faults that are not permanent.
@@ -115,7 +115,7 @@ class TargetedNemesis {
         record_(std::move(record)) {}
 
   /// Ignores permanent faults, which Nemesis injects.
-  void start(const std::vector<std::string>& faults);
+  void start(const Strings& faults);
   void observe(const NetworkEvent& event);
   /// Heals all faults.
   void stop();

@@ -76,11 +76,11 @@ void Network::send(Message sent) {
   if (!involves_client) traffic_.server_bytes += text_size(message.body);
   if (to == Role::service) traffic_.services.insert(message.dest);
   report(NetworkEvent::Kind::sent, envelope);
-  if (!involves_client && choices_->is_lost(faults_, envelope.between_nodes))
+  if (!involves_client && scheduler_->is_lost(faults_, envelope.between_nodes))
     return report(NetworkEvent::Kind::lost, envelope);
   transmit(envelope);
   if (!envelope.between_nodes) return;
-  if (choices_->is_duplicated(faults_)) transmit(envelope);
+  if (scheduler_->is_duplicated(faults_)) transmit(envelope);
   if (!awaiting_request_.empty()) release_awaiting({message.dest, message.src});
 }
 
@@ -90,9 +90,9 @@ void Network::transmit(const Envelope& envelope) {
   if (envelope.kind == Traffic::Kind::client) return enqueue(envelope, Time(0));
   if (!stalled_links_.empty() && stalled_links_.contains({message.src, message.dest}))
     return stalled_.push_back(envelope);
-  const Holdback holdback = envelope.between_nodes ? choices_->holdback(faults_) : Holdback();
+  const Holdback holdback = envelope.between_nodes ? scheduler_->holdback(faults_) : Holdback();
   if (holdback.duration == Time(0))
-    return enqueue(envelope, choices_->latency(faults_, message, envelope.between_nodes));
+    return enqueue(envelope, scheduler_->latency(faults_, message, envelope.between_nodes));
   loop_.after(holdback.duration, [=, this] {
     if (!holdback.awaits_request) return enqueue(envelope, Time(0));
     const LinkFaults::Link link = {envelope.message->src, envelope.message->dest};
@@ -136,28 +136,28 @@ void Network::take_next(Receiver& receiver, bool is_awake) {
       continue;
     }
     receiver.busy = true;
-    const Time handover = choices_->handover(message, !is_awake || due > now);
-    loop_.at(std::max(due, now) + handover,
+    const Time processing_delay = scheduler_->processing_delay(message, !is_awake || due > now);
+    loop_.at(std::max(due, now) + processing_delay,
              [this, &receiver, envelope = std::move(envelope)] { hand_over(receiver, envelope); });
   }
 }
 
 void Network::hand_over(Receiver& receiver, const Envelope& envelope) {
   receiver.busy = false;
-  switch (choices_->before_delivery(*envelope.message, envelope.kind == Traffic::Kind::client)) {
-    case Choices::Action::hold:
+  switch (scheduler_->before_delivery(*envelope.message, envelope.kind == Traffic::Kind::client)) {
+    case Scheduler::Action::hold:
       receiver.held.push_back(envelope);
       return take_next(receiver, true);
-    case Choices::Action::drop:
+    case Scheduler::Action::drop:
       report(NetworkEvent::Kind::lost, envelope);
       break;
-    case Choices::Action::duplicate:
+    case Scheduler::Action::duplicate:
       deliver(receiver, envelope);
       [[fallthrough]];
-    case Choices::Action::deliver:
+    case Scheduler::Action::deliver:
       deliver(receiver, envelope);
   }
-  choices_->after_delivery(*envelope.message);
+  scheduler_->after_delivery(*envelope.message);
   take_next(receiver, true);
 }
 

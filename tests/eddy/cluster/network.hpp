@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "tests/eddy/check/json.hpp"
-#include "tests/eddy/cluster/choices.hpp"
+#include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
 
@@ -72,7 +72,7 @@ class Network {
     Delivery delivery = Delivery::head_of_line;
     /// A receiver spends a random time up to this on each message. Without it, all consequences of
     /// a message would happen at the same virtual time, in a fixed order.
-    Time max_handover{0};
+    Time max_processing_delay{0};
     Latency lateness = {};  ///< wake-up delay of an idle receiver, as on a busy machine
   };
 
@@ -81,11 +81,11 @@ class Network {
 
   Network(EventLoop& loop, Random random, Options options)
       : Network(loop,
-                std::make_shared<RandomChoices>(random, options.latency, options.max_handover,
-                                                options.lateness),
+                std::make_shared<RandomScheduler>(random, options.latency,
+                                                  options.max_processing_delay, options.lateness),
                 options.delivery) {}
-  Network(EventLoop& loop, std::shared_ptr<Choices> choices, Delivery delivery)
-      : loop_(loop), choices_(std::move(choices)), delivery_(delivery) {}
+  Network(EventLoop& loop, std::shared_ptr<Scheduler> scheduler, Delivery delivery)
+      : loop_(loop), scheduler_(std::move(scheduler)), delivery_(delivery) {}
 
   void add(const std::string& id, Role role, OnReceive on_receive);
   /// Removes a client. Later messages to it are lost, which is not an error.
@@ -107,7 +107,7 @@ class Network {
   /// Throws std::out_of_range if the sender or the receiver was never added.
   void send(Message message);
 
-  /// Delivers the messages to this receiver that Choices held, before all others.
+  /// Delivers the messages to this receiver that Scheduler held, before all others.
   void release(const std::string& id);
 
   /// Buffers the messages sent on these links until end_stall(), which delivers them in order, as
@@ -152,7 +152,7 @@ class Network {
   void report(NetworkEvent::Kind kind, const Envelope& envelope) const;
 
   EventLoop& loop_;
-  std::shared_ptr<Choices> choices_;
+  std::shared_ptr<Scheduler> scheduler_;
   Delivery delivery_;
   LinkFaults faults_;
   Traffic traffic_;

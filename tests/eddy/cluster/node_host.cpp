@@ -19,11 +19,11 @@ bool logs_message(const std::string& line) {
 std::string failure_text(const std::string& node, const std::string& cause, const std::string& line,
                          std::deque<std::string> last_log_lines) {
   std::string text = fmt::format("node {} {}", node, cause);
-  if (!line.empty()) text += "\n  the line: " + printable(abbreviate(line));
+  if (!line.empty()) text += "\n  the line: " + escape_controls(abbreviate(line));
   if (last_log_lines.empty()) return text + "\n  it wrote nothing to stderr";
   text += line.empty() ? "; it wrote to stderr: " : "\n  it wrote to stderr: ";
-  for (std::string& log_line : last_log_lines) log_line = printable(abbreviate(log_line));
-  return text + joined(last_log_lines, "\n    ");
+  for (std::string& log_line : last_log_lines) log_line = escape_controls(abbreviate(log_line));
+  return text + join(last_log_lines, "\n    ");
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "tests/eddy/check/findings.hpp"
-#include "tests/eddy/cluster/choices.hpp"
+#include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
 
@@ -73,7 +73,7 @@ class NodeHost {
   virtual void start() = 0;
   virtual void kill() = 0;
   /// Discards a dead node's unsynced writes. Returns the names of the files that changed.
-  virtual std::vector<std::string> lose_unsynced() { return {}; }
+  virtual Strings lose_unsynced() { return {}; }
   /// Stops the node until resume(). Its messages are buffered.
   virtual void pause() = 0;
   virtual void resume() = 0;

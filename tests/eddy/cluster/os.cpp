@@ -69,7 +69,7 @@ bool clear_interrupt() {
   return std::exchange(was_interrupted, 0) != 0;
 }
 
-void execute(std::vector<std::string> command, Streams streams) {
+void execute(Strings command, Streams streams) {
   end_with_parent();
   setpgid(0, 0);
   signal(SIGPIPE, SIG_DFL);
@@ -92,8 +92,7 @@ ChildProcess::ChildProcess(const std::function<int()>& main) {
   if (pid_ == 0) run_as_child(main);
 }
 
-ChildProcess::ChildProcess(const std::vector<std::string>& command, Streams streams,
-                           const fs::path& directory)
+ChildProcess::ChildProcess(const Strings& command, Streams streams, const fs::path& directory)
     : ChildProcess([&] {
         if (chdir(directory.c_str()) == 0) execute(command, streams);
         dprintf(streams.errors, "cannot enter %s: %s\n", directory.c_str(), std::strerror(errno));

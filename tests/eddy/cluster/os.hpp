@@ -88,9 +88,9 @@ int bytes_in(int fd);
 void read_pending(int fd, std::string& text);
 
 /// Removes the complete lines from the text, and returns them.
-inline std::vector<std::string> take_lines(std::string& text) {
+inline Strings take_lines(std::string& text) {
   const std::size_t end = text.rfind('\n') + 1;  // 0 if there is none
-  std::vector<std::string> lines = split(text.substr(0, end), '\n');
+  Strings lines = split(text.substr(0, end), '\n');
   text.erase(0, end);
   return lines;
 }
@@ -105,7 +105,7 @@ struct Streams {
 /// Replaces a newly forked process with a program, which leads its own process group. The first
 /// word of `command` is the program's path. If it cannot run, writes the reason to `streams.errors`
 /// and exits with status 127.
-[[noreturn]] void execute(std::vector<std::string> command, Streams streams);
+[[noreturn]] void execute(Strings command, Streams streams);
 
 /// A child process. It outlives neither this object nor eddy.
 class ChildProcess {
@@ -114,7 +114,7 @@ class ChildProcess {
   /// The copy stays in eddy's process group, so Ctrl-C and Ctrl-Z reach it.
   explicit ChildProcess(const std::function<int()>& main);
   /// Runs a program in `directory`; see execute().
-  ChildProcess(const std::vector<std::string>& command, Streams streams,
+  ChildProcess(const Strings& command, Streams streams,
                const std::filesystem::path& directory = ".");
   ~ChildProcess() { terminate(); }
   ChildProcess(const ChildProcess&) = delete;

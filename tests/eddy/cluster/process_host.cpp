@@ -18,7 +18,7 @@ constexpr std::size_t max_output_line_bytes = 1 << 25;
 constexpr std::size_t max_unread_input_bytes = 1 << 28;
 
 /// As in Maelstrom, a script without a "#!" line is run by the shell.
-std::vector<std::string> with_shell_if_needed(std::vector<std::string> command) {
+Strings with_shell_if_needed(Strings command) {
   std::string line;
   std::ifstream file(command[0]);
   const bool is_text = std::getline(file, line) && line.find('\0') == std::string::npos;
@@ -29,7 +29,7 @@ std::vector<std::string> with_shell_if_needed(std::vector<std::string> command) 
 
 }  // namespace
 
-ProcessHost::ProcessHost(PollLoop& loop, std::vector<std::string> command, const std::string& id,
+ProcessHost::ProcessHost(PollLoop& loop, Strings command, const std::string& id,
                          const NodeLog::Options& log, OnMessage on_message)
     : loop_(loop),
       command_(with_shell_if_needed(std::move(command))),
@@ -57,7 +57,7 @@ void ProcessHost::start() {
   if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { drain_and_fail(); });
 }
 
-pid_t ProcessHost::start_process(const std::vector<std::string>& command, Streams streams) {
+pid_t ProcessHost::start_process(const Strings& command, Streams streams) {
   return process_.emplace(command, streams, directory()).pid();
 }
 
@@ -85,7 +85,7 @@ void ProcessHost::deliver(const Message& message) {
   if (input_fd_ < 0) return;
   log_.on_message();
   // Some programs need the id, which Maelstrom adds.
-  to_write_ += json_text({{"id", message.id.value_or(0)},
+  to_write_ += dump_json({{"id", message.id.value_or(0)},
                           {"src", message.src},
                           {"dest", message.dest},
                           {"body", message.body}}) +
@@ -201,7 +201,7 @@ Message parse_output_line(std::string_view line, bool& has_more) {
   if (line.find_first_not_of(" \t\r") == std::string_view::npos) return {};
   Json json;
   try {
-    json = parse_exactly(line, max_message_nesting, &has_more);
+    json = parse_json(line, max_message_nesting, &has_more);
   } catch (const JsonError& error) {
     reject(fmt::format("{} at byte {} of {}", error.what(), error.byte + 1, line.size()));
   }
@@ -210,11 +210,11 @@ Message parse_output_line(std::string_view line, bool& has_more) {
     const Json* const value = find_ptr(json, name);
     if (!value) reject(fmt::format("field '{}' is missing", name));
     if (!value->is_string())
-      reject(fmt::format("field '{}' must be a string, got {}", name, quote(*value)));
+      reject(fmt::format("field '{}' must be a string, got {}", name, short_json(*value)));
   }
   for (const auto& [name, value] : json.items()) {
     if (name == "id" && !is_integer(value))
-      reject("field 'id' must be an integer, got " + quote(value));
+      reject("field 'id' must be an integer, got " + short_json(value));
     if (name != "src" && name != "dest" && name != "body" && name != "id")
       reject(fmt::format("unknown field '{}' (expected src, dest, body or id)", name));
   }

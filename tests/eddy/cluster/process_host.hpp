@@ -17,8 +17,8 @@ namespace eddy {
 class ProcessHost : public NodeHost {
  public:
   /// `command` is the program's absolute path and its arguments.
-  ProcessHost(PollLoop& loop, std::vector<std::string> command, const std::string& id,
-              const NodeLog::Options& log, OnMessage on_message);
+  ProcessHost(PollLoop& loop, Strings command, const std::string& id, const NodeLog::Options& log,
+              OnMessage on_message);
   ~ProcessHost() override { kill(); }
 
   const std::string& id() const { return id_; }
@@ -39,7 +39,7 @@ class ProcessHost : public NodeHost {
  protected:
   const std::filesystem::path& directory() const { return directory_.path(); }
   /// Starts the program in the node's directory, and returns its process id.
-  virtual pid_t start_process(const std::vector<std::string>& command, Streams streams);
+  virtual pid_t start_process(const Strings& command, Streams streams);
   /// Kills the process and its children, after a grace period if `is_exiting`. Returns the status
   /// from waitpid().
   virtual int end_process(bool is_exiting);
@@ -56,7 +56,7 @@ class ProcessHost : public NodeHost {
   void close_files();
 
   PollLoop& loop_;
-  std::vector<std::string> command_;
+  Strings command_;
   std::string id_;
   NodeLog log_;
   TemporaryDirectory directory_;

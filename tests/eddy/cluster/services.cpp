@@ -41,7 +41,7 @@ KvStep kv_step(const Message& request, const Json* value, bool cas_can_create = 
   const Json& from = field(request, "from");
   if (!value || same_value(*value, from)) return {Json{{"type", "cas_ok"}}, &field(request, "to")};
   const std::string text =
-      fmt::format("current value {} is not {}", json_text(*value), json_text(from));
+      fmt::format("current value {} is not {}", dump_json(*value), dump_json(from));
   return {RpcError(ErrorCode::precondition_failed, text).to_body()};
 }
 
@@ -119,7 +119,7 @@ class LwwMap {
 
   std::uint64_t clock_ = 0;
   std::map<std::string, Entry> entries_;
-  std::vector<std::string> written_;  ///< keys that the other replica has not merged yet
+  Strings written_;  ///< keys that the other replica has not merged yet
 };
 
 }  // namespace

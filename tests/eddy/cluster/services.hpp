@@ -26,7 +26,7 @@ Service lww_kv(Random random);
 /// Returns the timestamps 0, 1, 2, ...
 Service lin_tso();
 
-inline const Words service_names = {"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
+inline const Strings service_names = {"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
 
 /// Adds all four services to the network.
 void add_services(Network& network, Random random);

@@ -14,7 +14,7 @@ namespace {
 
 /// Returns the message's body without the fields that every message has.
 Json payload_of(const LoggedMessage& message) {
-  Json body = parse_exactly(message.body);
+  Json body = parse_json(message.body);
   if (!body.is_object()) return body;
   for (const char* const name : {"type", "msg_id", "in_reply_to"}) body.erase(name);
   return body;
@@ -58,10 +58,10 @@ std::string describe_attempts(const std::vector<const LoggedMessage*>& attempts,
   const std::int64_t lost_ns = (last.lost[0] - began).count();
   std::string text =
       attempts.size() == 1
-          ? fmt::format("the message that carried it was lost at {}.", in_seconds(lost_ns))
+          ? fmt::format("the message that carried it was lost at {}.", format_seconds(lost_ns))
           : fmt::format("it was sent {} times between {} and {}, and lost each time.",
-                        attempts.size(), in_seconds((attempts[0]->sent - began).count()),
-                        in_seconds(lost_ns));
+                        attempts.size(), format_seconds((attempts[0]->sent - began).count()),
+                        format_seconds(lost_ns));
   std::int64_t recovered_ns = 0;
   for (const FaultSpan& fault : faults) {
     if (!fault.overlaps(lost_ns, lost_ns) || !fault.has_ended()) continue;
@@ -72,13 +72,13 @@ std::string describe_attempts(const std::vector<const LoggedMessage*>& attempts,
   }
   if (recovered_ns == 0) return text;
   return fmt::format("{} The link came back at {}, and no node sent it again.", text,
-                     in_seconds(recovered_ns));
+                     format_seconds(recovered_ns));
 }
 
 /// Explains why one of `nodes` lacks a value that was written.
 Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& value,
-                         const Words& nodes) {
-  const std::string text = json_text(value);
+                         const Strings& nodes) {
+  const std::string text = dump_json(value);
   std::map<std::string, Time> last_seen;  // when each node last sent or received the value
   std::map<std::string, std::vector<const LoggedMessage*>> sent_to;
   for (const LoggedMessage& message : log.messages()) {
@@ -102,10 +102,10 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
       is_gone |= fault.kind->has(FaultKind::permanent);
       if (!last_seen.contains(node) || trial.began + Time(fault.began_ns) <= last_seen[node])
         continue;
-      const std::string when = in_seconds(fault.began_ns);
+      const std::string when = format_seconds(fault.began_ns);
       if (fault.kind->has(FaultKind::loses_unsynced) && !fault.value[node].empty())
         return {fmt::format("{} lost value {} in a power failure at {}. It had not synced {}.",
-                            node, text, when, joined<Words>(fault.value[node], " "))};
+                            node, text, when, join<Strings>(fault.value[node], " "))};
       return {fmt::format("{} lost value {} when it was killed at {}.", node, text, when)};
     }
     if (is_gone || last_seen.contains(node)) continue;
@@ -131,7 +131,7 @@ Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
   for (const LoggedMessage& message : log.messages()) {
     if (message.sent - began > Time(read.time_ns)) break;
     if (message.src != "seq-kv" && message.dest != "seq-kv") continue;
-    Json body = parse_exactly(message.body);
+    Json body = parse_json(message.body);
     if (!body.is_object()) continue;
     if (message.dest == "seq-kv") {
       requests[{message.src, body["msg_id"]}] = body;
@@ -150,8 +150,8 @@ Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
     if (body["value"] == newest[key]) continue;
     stale[key] = {fmt::format("seq-kv gave {} a stale read: {} for key {}, whose value was {}. To "
                               "read the latest state, first write a new value to any key.",
-                              read.node, is_missing ? "no value" : quote(body["value"]), quote(key),
-                              quote(newest[key])),
+                              read.node, is_missing ? "no value" : short_json(body["value"]),
+                              short_json(key), short_json(newest[key])),
                   &message};
   }
   return stale.empty() ? Cause() : stale.begin()->second;
@@ -176,8 +176,8 @@ Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation&
   const std::string& origin = send->invocation.node;
   const std::string& reader = poll->invocation.node;
   const Time acknowledged(send->completion.time_ns);
-  Cause cause = {fmt::format(" {} received message {} {} the poll, and {}.", origin, quote(value),
-                             when(Time(send->invocation.time_ns)),
+  Cause cause = {fmt::format(" {} received message {} {} the poll, and {}.", origin,
+                             short_json(value), when(Time(send->invocation.time_ns)),
                              send->completion.type == OpType::ok
                                  ? fmt::format("acknowledged it {} the poll", when(acknowledged))
                                  : "never acknowledged it")};
@@ -190,7 +190,7 @@ Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation&
     const bool is_passed_on =
         message.dest == reader && reader != origin && !contains(service_names, message.src);
     if (message.traffic != Traffic::Kind::server || sent < Time(send->invocation.time_ns) ||
-        !(is_stored || is_passed_on) || !contains(message.body, json_text(value)))
+        !(is_stored || is_passed_on) || !contains(message.body, dump_json(value)))
       continue;
     const Json payload = payload_of(message);
     if (!carries(payload, value) || !mentions_key(payload, key.get<std::string>())) continue;
@@ -254,7 +254,7 @@ void add_timeouts(const MessageLog& log, Trial& trial) {
   const Op& first = *timeouts.front();
   const std::string text =
       fmt::format("{} of {} `{}` operations timed out while no fault was active; see the log of {}",
-                  timeouts.size(), totals[first.f], first.f, joined(nodes, ", "));
+                  timeouts.size(), totals[first.f], first.f, join(nodes, ", "));
   if (trial.results.passed()) {
     trial.results.notes.push_back(text);
     return;
@@ -270,7 +270,7 @@ void add_timeouts(const MessageLog& log, Trial& trial) {
 
 void add_causes(const MessageLog& log, Trial& trial) {
   std::vector<Explanation>& explanations = trial.results.explanations;
-  const Words all_nodes = node_ids(trial.options);
+  const Strings all_nodes = node_ids(trial.options);
   if (nodes_share_nothing(trial)) {
     const char* const text =
         "nodes sent nothing to each other or to services, so each has only its own data.";

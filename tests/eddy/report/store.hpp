@@ -27,12 +27,12 @@ class Store {
   bool write(const std::filesystem::path& file, const std::string& text);
 
   /// One message for each file that could not be written.
-  std::vector<std::string>& failures() { return failures_; }
+  Strings& failures() { return failures_; }
 
  private:
   std::filesystem::path directory_;
   bool exists_ = false;
-  std::vector<std::string> failures_;
+  Strings failures_;
 };
 
 // These functions throw std::runtime_error with the name of the file and the reason.

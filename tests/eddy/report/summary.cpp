@@ -15,7 +15,7 @@ std::string verdict_lines(const Results& results) {
     text = fmt::format("verdict     {}\n", names[static_cast<int>(results.verdict)]);
     for (std::size_t i = 0; i < std::min(explanations.size(), max_explanations); ++i)
       text += fmt::format("{:12}{}\n", i == 0 ? "why" : "",
-                          joined(format_explanation(explanations[i]), "\n              - "));
+                          join(format_explanation(explanations[i]), "\n              - "));
     if (explanations.size() > max_explanations)
       text += fmt::format("{:12}and {} more, see the report\n", "",
                           explanations.size() - max_explanations);
@@ -61,14 +61,14 @@ std::string latency_lines(const Results& results) {
 
 }  // namespace
 
-std::string summary(const Trial& trial) {
+std::string format_summary(const Trial& trial) {
   const Results& results = trial.results;
-  if (!results.passed()) return verdict_lines(results);  // the figures are in the report
+  if (!results.passed()) return verdict_lines(results);  // the metrics are in the report
   return verdict_lines(results) + operations_line(results) + traffic_lines(trial) +
          latency_lines(results);
 }
 
-std::string summary(const Results& results) {
+std::string format_summary(const Results& results) {
   return verdict_lines(results) + operations_line(results) + latency_lines(results);
 }
 

@@ -19,19 +19,19 @@ void add_last_message(const MessageLog& log, Results& results);
 
 /// The events of a test in chronological order, one per line.
 struct Timeline {
-  Words lines;
-  Words excerpt;  ///< the most important lines, with "..." for gaps; at most 40 in total
+  Strings lines;
+  Strings excerpt;  ///< the most important lines, with "..." for gaps; at most 40 in total
 };
 
 /// Lists operations, faults, and messages between nodes and services, up to the last operation or,
 /// if a node failed, to the end. Repeated messages, such as heartbeats, are only counted.
-Timeline timeline(const Trial& trial, const MessageLog& log);
+Timeline build_timeline(const Trial& trial, const MessageLog& log);
 
 /// Returns the lines that eddy prints after a test: the verdict, its explanations, notes and
-/// figures.
-std::string summary(const Trial& trial);
+/// metrics.
+std::string format_summary(const Trial& trial);
 
 /// Returns the lines that `eddy check` prints for a history.
-std::string summary(const Results& results);
+std::string format_summary(const Results& results);
 
 }  // namespace eddy

@@ -15,20 +15,20 @@
 namespace eddy {
 namespace {
 
-/// Returns the location of a figure in results.json.
-Json::json_pointer path_of(const std::string& figure) {
+/// Returns the location of a metric in results.json.
+Json::json_pointer path_of(const std::string& metric) {
   static const std::map<std::string, std::string> paths = {
       {"msgs/op", "/net/servers/msgs-per-op"},
       {"bytes/op", "/net/servers/bytes-per-op"},
       {"median-ms", "/workload/stable-latencies/0.5"},
       {"max-ms", "/workload/stable-latencies/1"},
       {"lag-s", "/workload/worst-realtime-lag/lag"}};
-  if (paths.contains(figure)) return Json::json_pointer(paths.at(figure));
+  if (paths.contains(metric)) return Json::json_pointer(paths.at(metric));
   for (const std::string quantile : {"p50", "p95", "p99", "max"})
-    if (const std::string end = "-" + quantile + "-ms"; figure.ends_with(end))
-      return Json::json_pointer("/latencies") / figure.substr(0, figure.size() - end.size()) /
+    if (const std::string end = "-" + quantile + "-ms"; metric.ends_with(end))
+      return Json::json_pointer("/latencies") / metric.substr(0, metric.size() - end.size()) /
              quantile;
-  throw std::invalid_argument(fmt::format("there is no figure '{}'", figure));
+  throw std::invalid_argument(fmt::format("there is no metric '{}'", metric));
 }
 
 std::string figure_digits(const Json& number) {
@@ -52,14 +52,14 @@ Json make_row(const Json& results, const Limits& limits) {
   const Json valid = results.value("valid", Json());
   std::string verdict = valid == true ? "valid" : valid == false ? "invalid" : "unknown";
   if (results.contains("error")) verdict = "failed";
-  Json figures = Json::array();
+  Json metrics = Json::array();
   bool exceeds_count = false;  // of messages or bytes, which a busy machine does not excuse
   const auto add = [&](const std::string& name, const Json& limit) {
     const Json value = results.value(path_of(name), Json());
     const bool kept = limit.is_null() || (value.is_number() && value < limit);
     if (!kept && valid == true) verdict = "over limit";
     exceeds_count |= !kept && name.ends_with("/op");
-    figures.push_back({{"name", name}, {"value", value}, {"limit", limit}, {"kept", kept}});
+    metrics.push_back({{"name", name}, {"value", value}, {"limit", limit}, {"kept", kept}});
   };
   if (verdict != "failed")
     for (const auto& [name, limit] : limits) add(name, limit);
@@ -73,22 +73,22 @@ Json make_row(const Json& results, const Limits& limits) {
   std::string why = results.value("why", "");
   if (was_busy && verdict == "over limit") {
     verdict = "unknown";
-    why = "the machine was busy, so these figures say nothing about the node";
+    why = "the machine was busy, so these metrics say nothing about the node";
   }
   return {{"verdict", verdict},
           {"why", why},
-          {"figures", figures},
+          {"metrics", metrics},
           {"may-repeat", was_busy && was_only_slow}};
 }
 
-std::string figures_text(const Json& row) {
+std::string format_metrics(const Json& row) {
   std::string text;
-  for (const Json& figure : row["figures"]) {
+  for (const Json& metric : row["metrics"]) {
     if (!text.empty()) text += ", ";
-    text += fmt::format("{} {}", figure["name"].get<std::string>(), figure_digits(figure["value"]));
-    if (figure["limit"].is_null()) continue;
-    const char* const relation = figure["kept"] == true ? "<" : "NOT <";
-    text += fmt::format(" ({} {})", relation, figure_digits(figure["limit"]));
+    text += fmt::format("{} {}", metric["name"].get<std::string>(), figure_digits(metric["value"]));
+    if (metric["limit"].is_null()) continue;
+    const char* const relation = metric["kept"] == true ? "<" : "NOT <";
+    text += fmt::format(" ({} {})", relation, figure_digits(metric["limit"]));
   }
   return text;
 }
@@ -96,8 +96,8 @@ std::string figures_text(const Json& row) {
 void write_table(const std::filesystem::path& directory, Json table) {
   table["time"] = std::time(nullptr);
   for (Json& row : table["rows"])
-    row["why"] = printable(row.value("why", ""));  // it may quote a node
-  std::string data = json_text(table);
+    row["why"] = escape_controls(row.value("why", ""));  // it may quote a node
+  std::string data = dump_json(table);
   // Escape '<' so that the data cannot close the script element.
   for (std::size_t at = 0; (at = data.find('<', at)) != std::string::npos;)
     data.replace(at, 1, "\\u003c");

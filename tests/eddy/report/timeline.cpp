@@ -26,8 +26,8 @@ std::string describe_in_timeline(const Op& op) {
   std::string text = op.f;
   if (op.process != nemesis_process)
     text = fmt::format("{}: {} {}", client_of(op), to_string(op.type), op.f);
-  if (!op.value.is_null()) text += ' ' + quote(op.value);
-  return op.error.is_null() ? text : text + ", " + quote(op.error);
+  if (!op.value.is_null()) text += ' ' + short_json(op.value);
+  return op.error.is_null() ? text : text + ", " + short_json(op.error);
 }
 
 /// Removes the fields that only count messages or time from consecutive bodies of one type: those
@@ -63,13 +63,13 @@ std::map<std::size_t, std::size_t> count_repeats(const Trial& trial, const Messa
         contains(service_names, message.dest)) {
       shown[id] = 0;
     } else {
-      const std::string type(type_of(parse_exactly(message.body)));
+      const std::string type(type_of(parse_json(message.body)));
       streams[{message.src, message.dest, type}].push_back(id);
     }
   }
   for (const auto& [link_and_type, ids] : streams) {
     std::vector<Json> bodies;
-    for (const std::size_t id : ids) bodies.push_back(parse_exactly(messages[id].body));
+    for (const std::size_t id : ids) bodies.push_back(parse_json(messages[id].body));
     erase_counters(bodies, trial.history.size());
     std::size_t last_shown = 0;
     for (std::size_t i = 0; i < ids.size(); ++i) {
@@ -86,8 +86,8 @@ std::map<std::size_t, std::size_t> count_repeats(const Trial& trial, const Messa
 /// Selects the lines that explanations name, then the faults and operations of a small test, then
 /// the lines that follow any of these most closely. If an error ended the test, selects the last
 /// lines instead.
-Words select_excerpt(const Words& lines, const std::vector<TimelineEvent::Kind>& kinds,
-                     bool has_error) {
+Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Kind>& kinds,
+                       bool has_error) {
   constexpr std::size_t max_lines = 40;
   if (lines.size() <= max_lines) return lines;
   const bool prefers_operations =
@@ -104,10 +104,10 @@ Words select_excerpt(const Words& lines, const std::vector<TimelineEvent::Kind>&
   }
 
   std::set<std::size_t> selected;
-  Words excerpt;
+  Strings excerpt;
   for (const auto& [line_rank, line] : ranking) {
     selected.insert(line);
-    Words longer;
+    Strings longer;
     for (const std::size_t i : selected) {
       if (i > 0 && !selected.contains(i - 1)) longer.push_back("    ...");
       longer.push_back(lines[i]);
@@ -121,7 +121,7 @@ Words select_excerpt(const Words& lines, const std::vector<TimelineEvent::Kind>&
 
 }  // namespace
 
-Timeline timeline(const Trial& trial, const MessageLog& log) {
+Timeline build_timeline(const Trial& trial, const MessageLog& log) {
   using enum TimelineEvent::Kind;
   std::set<std::size_t> named_messages;
   for (const Explanation& explanation : trial.results.explanations)
@@ -152,7 +152,7 @@ Timeline timeline(const Trial& trial, const MessageLog& log) {
   // The event that killed a node may have come after the last operation.
   const bool has_error = !trial.results.error.empty();
   const Time end(has_error || trial.history.empty() ? INT64_MAX : trial.history.back().time_ns);
-  Words lines;
+  Strings lines;
   std::vector<TimelineEvent::Kind> kinds;  // one per line
   for (std::size_t i = 0; i < events.size() && events[i].time <= end; ++i) {
     const auto& [time, text, kind, message, is_outcome] = events[i];

@@ -59,7 +59,7 @@ class ProgressMonitor {
     if (type.empty()) return "";
     return fmt::format("most time goes to {}{} after it receives `{}`", node,
                        computing_.contains(node) ? ", which keeps computing" : "",
-                       printable(abbreviate(type)));
+                       escape_controls(abbreviate(type)));
   }
 
   const EventLoop& loop_;

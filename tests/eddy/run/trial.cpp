@@ -23,7 +23,7 @@ CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
   CheckResult result;
   const auto begun = static_cast<double>(trial.traffic.operations);
   const double fraction = begun == 0 ? 1 : static_cast<double>(sum_of(stats).ok) / begun;
-  result.figures["ok-fraction"] = fraction;
+  result.metrics["ok-fraction"] = fraction;
   // Maelstrom compares a 32-bit float, so 9 of 10 is less than 0.9.
   if (!minimum || static_cast<double>(static_cast<float>(fraction)) >= *minimum) return result;
   result.add("availability",
@@ -37,7 +37,7 @@ CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
 /// operations ran during a fault or the recovery from it, or was legitimately rejected.
 bool faults_explain(const Trial& trial, const Results& results) {
   std::vector<FaultSpan> faults = effective_faults(trial);
-  if (trial.was_directed) faults = {{nullptr, 0, trial.main_phase.count()}};
+  if (trial.was_explored) faults = {{nullptr, 0, trial.main_phase.count()}};
   for (const auto& [invocation, op] : completed_ops(trial.history)) {
     if (results.stats.at(op.f).has_success) continue;
     if (op.has_error("key-does-not-exist") || op.has_error("precondition-failed")) continue;
@@ -59,11 +59,12 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
     add_violation(finding_kind::silenced, node, node + ' ' + reason, late_replies);
   CheckResult& spoofed_senders = checks["spoofed-senders"];
   for (const auto& [node, spoofed] : trial.violations.spoofed_senders)
-    add_violation("spoofed-senders", node,
-                  fmt::format("{} sent {} messages with a spoofed `src`. The first, at {}, was {}",
-                              node, spoofed.count, in_seconds((spoofed.time - trial.began).count()),
-                              abbreviate(json_text(spoofed.first))),
-                  spoofed_senders);
+    add_violation(
+        "spoofed-senders", node,
+        fmt::format("{} sent {} messages with a spoofed `src`. The first, at {}, was {}", node,
+                    spoofed.count, format_seconds((spoofed.time - trial.began).count()),
+                    abbreviate(dump_json(spoofed.first))),
+        spoofed_senders);
   const auto expect = [&](const char* name, std::optional<bool> holds, const char* otherwise) {
     if (holds.has_value()) checks[name] = {};
     if (!holds.value_or(true)) checks[name].add(name, otherwise);
@@ -77,7 +78,7 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   // For other faults the history does not say which links worked.
   const bool only_partitions = std::ranges::all_of(
       options.faults, [](const std::string& fault) { return fault == "partition"; });
-  const auto& check_propagation = workload_kind(options.workload).checker.check_propagation;
+  const auto& check_propagation = find_workload(options.workload).checker.check_propagation;
   // Skip the propagation deadlines under targeted faults: a node may legitimately wait for a
   // partition to heal.
   const bool is_timed = !options.targeted || options.faults.empty();
@@ -88,26 +89,26 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
 
 /// Returns the faults that could have taken effect but did not, either by chance or because the
 /// nodes sent no messages that they apply to.
-Words idle_faults(const Trial& trial) {
-  if (trial.was_directed) return {};
-  Words idle = possible_faults(trial.options);
+Strings idle_faults(const Trial& trial) {
+  if (trial.was_explored) return {};
+  Strings idle = possible_faults(trial.options);
   for (const FaultSpan& span : effective_faults(trial)) std::erase(idle, span.kind->name);
   return idle;
 }
 
-Words notes_on_trial(const Trial& trial, const Results& results, bool passes_maelstrom) {
-  Words all;
+Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_maelstrom) {
+  Strings all;
   if (results.passed()) {  // otherwise these are among the explanations
     for (const Silenced& each : trial.violations.silenced)
       all.push_back(each.node + ' ' + each.reason);
     const auto uncorrelated = std::ranges::find_if(trial.history, &Op::had_uncorrelated_reply);
     if (uncorrelated != trial.history.end()) all.push_back(uncorrelated->error_text());
   }
-  for (const std::string& note : notes(trial.options)) all.push_back(note);
-  if (const Words idle = idle_faults(trial); results.passed() && !idle.empty())
+  for (const std::string& note : option_notes(trial.options)) all.push_back(note);
+  if (const Strings idle = idle_faults(trial); results.passed() && !idle.empty())
     all.push_back(
         fmt::format("--nemesis {} did nothing in this test: no node or message was affected",
-                    joined(idle, ", ")));
+                    join(idle, ", ")));
   all.insert(all.end(), trial.node_notes.begin(), trial.node_notes.end());
   for (const auto& [f, stats] : results.stats)
     if (stats.ok == 0 && stats.refused > 0)
@@ -123,18 +124,18 @@ Words notes_on_trial(const Trial& trial, const Results& results, bool passes_mae
                               std::lround(glomers::to_ms(trial.lag))));
   if (!results.passed() && passes_maelstrom)
     all.push_back(fmt::format("Maelstrom would call this test valid: it does not report {}",
-                              joined(results.anomalies(), ", ")));
+                              join(results.anomalies(), ", ")));
   return all;
 }
 
 }  // namespace
 
-Words notes(const TestOptions& options) {
-  Words notes = options.remarks;
-  if (const Words idle = impossible_faults(options); !idle.empty())
+Strings option_notes(const TestOptions& options) {
+  Strings notes = options.remarks;
+  if (const Strings idle = impossible_faults(options); !idle.empty())
     notes.push_back(
         fmt::format("--nemesis {} did nothing: with one node there is no link between nodes",
-                    joined(idle, ", ")));
+                    join(idle, ", ")));
   if (const std::string reason = why_module_is_traced(options); !reason.empty())
     notes.push_back(reason);
   if (is_traced(options) && !why_not_repeatable().empty()) notes.push_back(why_not_repeatable());
@@ -156,7 +157,7 @@ std::vector<FaultSpan> effective_faults(const Trial& trial) {
 Results check_test(const Trial& trial) {
   const TestOptions& options = trial.options;
   const History& history = trial.history;
-  const Checker& checker = workload_kind(options.workload).checker;
+  const Checker& checker = find_workload(options.workload).checker;
   const auto tolerance = tested_tolerance(options);
   std::optional<History> of_survivors;
   // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
@@ -187,7 +188,7 @@ Results results_of_error(const TestOptions& options, const std::string& error) {
   Results results;
   results.verdict = Verdict::invalid;
   results.error = error;
-  results.notes = notes(options);
+  results.notes = option_notes(options);
   return results;
 }
 

@@ -20,7 +20,7 @@ struct Trial {
   TestOptions options;
   History history;
   Violations violations;
-  std::vector<std::string> node_notes;  ///< warnings about the nodes' behavior
+  Strings node_notes;  ///< warnings about the nodes' behavior
   Traffic traffic;
   /// Whether nodes and services stopped sending after the test, apart from probes for crashed
   /// nodes. Set only in virtual time, and only for nodes without heartbeats.
@@ -31,7 +31,7 @@ struct Trial {
   std::optional<std::int64_t> first_final;  ///< the index at which the final operations begin
 
   bool nodes_started = false;  ///< all nodes have replied to `init`
-  bool was_directed = false;   ///< a Director ran it, so the history may lack some faults
+  bool was_explored = false;   ///< a TestDriver ran it, so the history may lack some faults
   Time began{0};               ///< the event loop's time at time 0 of the history
   Time main_phase{0};          ///< how long the load lasted
   Time lag{0};                 ///< EventLoop::lag() since the first operation
@@ -57,6 +57,6 @@ Results results_of_error(const TestOptions& options, const std::string& error);
 Results results_of_failure(const TestOptions& options, const NodeFailure& failure);
 
 /// Returns notes about options that have no effect or limit the test, without full stops.
-Words notes(const TestOptions& options);
+Strings option_notes(const TestOptions& options);
 
 }  // namespace eddy

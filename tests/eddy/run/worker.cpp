@@ -31,7 +31,7 @@ void NetworkPort::rpc(Json body, std::function<void(RpcResult)> callback) {
     const std::string& type = calls_.at(msg_id).type;
     const std::string text =
         fmt::format("no reply to `{}` within {} ms; expected {}", type, reply_timeout_ / 1ms,
-                    json_text({{"type", type + "_ok"}, {"in_reply_to", msg_id}}));
+                    dump_json({{"type", type + "_ok"}, {"in_reply_to", msg_id}}));
     last_timeout_ = msg_id;
     finish(msg_id, {{},
                     RpcError(ErrorCode::timeout,
@@ -60,12 +60,12 @@ void NetworkPort::handle(const Message& message) {
     if (stray_replies_ && !stray_replies_->contains(message.src))
       (*stray_replies_)[message.src] =
           fmt::format("{} replied to {}, which was not waiting for a reply: {}", message.src,
-                      client_, quote(reply));
+                      client_, short_json(reply));
     return;
   }
   const auto& [expected, call] = *calls_.begin();
   std::string found = "without `in_reply_to`";
-  if (in_reply_to) found = fmt::format("with `in_reply_to: {}`", quote(*in_reply_to));
+  if (in_reply_to) found = fmt::format("with `in_reply_to: {}`", short_json(*in_reply_to));
   uncorrelated_reply_ = fmt::format("{} replied to `{}` {}; expected the number {}", node_,
                                     call.type, found, expected);
 }
@@ -98,7 +98,7 @@ void Worker::open_client() {
 }
 
 void Worker::fail_over() {
-  const std::vector<std::string>& nodes = context_.cluster->ids();
+  const Strings& nodes = context_.cluster->ids();
   auto position = static_cast<std::size_t>(std::ranges::find(nodes, node_) - nodes.begin());
   while (context_.cluster->has_crashed(node_)) node_ = nodes[++position % nodes.size()];
   if (std::exchange(needs_client_, true)) return;

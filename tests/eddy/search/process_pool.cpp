@@ -55,7 +55,7 @@ int work(const Job& job, std::uint64_t first, std::uint64_t count, std::uint64_t
       result.error = error.what();
     }
     write_line(results_fd,
-               json_text(Json::array({result.value, result.error, std::cout.flush().bad()})));
+               dump_json(Json::array({result.value, result.error, std::cout.flush().bad()})));
   }
   return 0;
 }
@@ -111,7 +111,7 @@ class Pool {
     WorkerProcess& worker = workers_[i];
     if (!read_available(worker.results_fd, worker.unread)) return end_worker(i);
     for (const std::string& text : take_lines(worker.unread)) {
-      const Json line = parse_exactly(text);
+      const Json line = parse_json(text);
       const std::uint64_t number = worker.next;
       worker.next += step_;
       ++results_;

@@ -19,7 +19,7 @@ struct SeedRun {
 
   Outcome outcome = Outcome::failed;
   std::string cause = {};  ///< of the failure
-  Words notes = {};
+  Strings notes = {};
   std::map<std::string, std::string> strict_only = {};
   Coverage coverage = {};
 };
@@ -43,7 +43,8 @@ SeedRun run_seed(const TestOptions& test, const OnSeedProgress& on_progress) {
     };
   const Trial trial = run_trial(test, hooks);
   const Results& results = trial.results;
-  if (!results.passed()) return {results.is_inconclusive() ? inconclusive : failed, why(results)};
+  if (!results.passed())
+    return {results.is_inconclusive() ? inconclusive : failed, failure_summary(results)};
 
   Coverage coverage = {.load_s = glomers::to_ms(trial.main_phase) / 1000,
                        .operations = trial.traffic.operations,
@@ -109,10 +110,10 @@ T one_of(std::initializer_list<T> values, Random& random) {
 /// Each test has only some of the faults, because one fault can hide a bug that another would
 /// expose: a restart repairs a corrupted state (Groce et al., "Swarm Testing", 2012). Few faults
 /// stop nodes, so each of these is drawn more often.
-Words draw_fuzz_faults(const Words& allowed, Random& random) {
+Strings draw_fuzz_faults(const Strings& allowed, Random& random) {
   if (allowed.empty() || random.below(20) == 0) return {};
   const double share = one_of({0.2, 0.3, 0.5, 0.75}, random);
-  Words faults;
+  Strings faults;
   while (faults.empty())
     for (const std::string& fault : allowed)
       if (random.chance(fault_kind(fault).has(FaultKind::stops) ? 0.6 : share))
@@ -121,7 +122,7 @@ Words draw_fuzz_faults(const Words& allowed, Random& random) {
 }
 
 void draw_fuzz_workload(TestOptions& test, Random& random) {
-  const WorkloadKind& kind = workload_kind(test.workload);
+  const WorkloadSpec& kind = find_workload(test.workload);
   if (kind.has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
   if (kind.has_keys) test.key_count = one_of({1, 3, 10}, random);
   if (kind.has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
@@ -138,12 +139,12 @@ SeedResults sweep(const TestOptions& test, const SeedLimits& limits,
   SeedResults results = search_seeds(test.seed, with_seed, limits, on_progress);
   if (!results.failed.empty()) return results;
 
-  Words idle = possible_faults(test);
+  Strings idle = possible_faults(test);
   for (const auto& [fault, count] : results.coverage.faults) std::erase(idle, fault);
   if (results.passed > 0 && !idle.empty())
     results.notes.push_back(fmt::format(
         "--nemesis {} did nothing in any seed that passed: no node or message was affected",
-        joined(idle, ", ")));
+        join(idle, ", ")));
 
   const std::uint64_t allowed =
       results.passed == 0 ? 0 : std::max<std::uint64_t>(1, results.done() / 20);
@@ -161,7 +162,7 @@ SeedResults fuzz(const FuzzOptions& options, const SeedLimits& limits,
   return search_seeds(options.base.seed, make_test, limits, on_progress);
 }
 
-Words default_fuzz_faults() {
+Strings default_fuzz_faults() {
   return {"partition", "one-way", "stall", "loss", "duplicate", "reorder", "hold", "slow", "pause"};
 }
 

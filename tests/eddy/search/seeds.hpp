@@ -37,7 +37,7 @@ struct SeedResults {
   std::map<std::uint64_t, std::string> failed;  ///< why each of these seeds failed
   bool interrupted = false;
   Coverage coverage;
-  Words notes;  ///< about the nodes, from the first passing seed that has any
+  Strings notes;  ///< about the nodes, from the first passing seed that has any
   /// For each kind of anomaly that only --strict reports, a note about one passing seed.
   std::map<std::string, std::string> strict_only;
 
@@ -69,7 +69,7 @@ SeedResults fuzz(const FuzzOptions& options, const SeedLimits& limits,
 TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed);
 
 /// The faults that `eddy fuzz` uses by default. Nodes keep their memory in all of them.
-Words default_fuzz_faults();
+Strings default_fuzz_faults();
 
 /// Returns whether enough fuzz tests were conclusive. This tolerates more than sweep() does,
 /// because up to 5% of the generated tests are too harsh for any node.

@@ -22,7 +22,9 @@ Completion completion_of(const RpcResult& result, OnError on_error, const Json& 
 }  // namespace
 
 std::optional<SchemaError> find_schema_error(const Json& reply, const ReplySchema& schema) {
-  const auto mismatch = [&](const std::string& text) { return SchemaError{text, quote(reply)}; };
+  const auto mismatch = [&](const std::string& text) {
+    return SchemaError{text, short_json(reply)};
+  };
   if (type_of(reply) != schema.type)
     return mismatch(fmt::format("type must be \"{}\"", schema.type));
   std::set<std::string> expected = {"type", "in_reply_to", "msg_id"};

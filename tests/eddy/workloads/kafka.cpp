@@ -241,8 +241,8 @@ std::vector<Json> read_all_logs(const History& history) {
 
 }  // namespace
 
-WorkloadKind kafka_kind() {
-  return {.checker = checker_of("kafka"),
+WorkloadSpec kafka_kind() {
+  return {.checker = find_checker("kafka"),
           .make = make_kafka,
           .has_keys = true,
           .script_generator = kafka_script(),

@@ -201,8 +201,8 @@ std::vector<Invocation> reads_of_written_keys(const History& history) {
 
 }  // namespace
 
-WorkloadKind lin_kv_kind() {
-  return {.checker = checker_of("lin-kv"),
+WorkloadSpec lin_kv_kind() {
+  return {.checker = find_checker("lin-kv"),
           .make = make_lin_kv,
           .script_generator = lin_kv_script(),
           .script_ends_with_read = true,

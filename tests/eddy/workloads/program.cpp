@@ -48,7 +48,7 @@ struct ProgramOutput {
 /// Runs a command with `input` as its standard input, and calls `on_line` for each line of its
 /// output that is not blank. Kills the program and its children once it exits or `on_line` returns
 /// false. Returns "" on success, or else the cause followed by the tail of its standard error.
-std::string read_lines_from(const Words& command, const std::string& input, Time time_limit,
+std::string read_lines_from(const Strings& command, const std::string& input, Time time_limit,
                             const std::function<bool(const std::string&)>& on_line) {
   constexpr std::size_t max_line_bytes = 1 << 20;
   constexpr std::size_t max_log_bytes = 2000;
@@ -57,7 +57,7 @@ std::string read_lines_from(const Words& command, const std::string& input, Time
   const File in = temporary_file(input);
   ProgramOutput out, log;
   ChildProcess program(command, {fileno(in.get()), out.pipe.write_end, log.pipe.write_end});
-  const std::string name = fmt::format("`{}`", joined(command, " "));
+  const std::string name = fmt::format("`{}`", join(command, " "));
   const auto failure = [&](const std::string& cause) {
     while (log.text.ends_with('\n')) log.text.pop_back();
     return fmt::format("{} {}{}{}", name, cause, log.text.empty() ? "" : ":\n", log.text);
@@ -75,7 +75,7 @@ std::string read_lines_from(const Words& command, const std::string& input, Time
     read_pending(out.pipe.read_end, out.text);
     if (has_exited) out.text += '\n';
     for (const std::string& line : take_lines(out.text))
-      if (!trimmed(line).empty() && !on_line(line)) return "";
+      if (!trim(line).empty() && !on_line(line)) return "";
     if (out.text.size() > max_line_bytes) return failure("prints without newlines");
 
     const Time waited = std::chrono::steady_clock::now() - started;
@@ -115,7 +115,7 @@ Json body_of(const Invocation& invocation) {
 }
 
 void add_request(const std::string& line, ProgramRequests& requests) {
-  const Json json = parse_exactly(line, max_message_nesting);
+  const Json json = parse_json(line, max_message_nesting);
   const Json* const set_up = find_ptr(json, "setup");
   const Json* const final = find_ptr(json, "final");
   if (!type_of(json).empty() || (!set_up && !final))
@@ -130,9 +130,9 @@ void add_request(const std::string& line, ProgramRequests& requests) {
 
 /// Runs the program until it has printed enough requests. This is done before the test, so that a
 /// slow program delays nothing.
-ProgramRequests read_requests(const Words& command, std::size_t count) {
+ProgramRequests read_requests(const Strings& command, std::size_t count) {
   constexpr std::size_t max_other_requests = 10'000;  // the output may be infinite
-  const std::string name = joined(command, " ");
+  const std::string name = join(command, " ");
   ProgramRequests requests;
   std::size_t number = 0;
   const std::string failure = read_lines_from(command, "", 30s, [&](const std::string& line) {
@@ -155,8 +155,8 @@ ProgramRequests read_requests(const Words& command, std::size_t count) {
 }
 
 /// Caches the last result of read_requests(), because shrinking reruns one seed many times.
-std::shared_ptr<const ProgramRequests> requests_of(const Words& command, std::size_t count) {
-  static std::pair<Words, std::size_t> last;
+std::shared_ptr<const ProgramRequests> requests_of(const Strings& command, std::size_t count) {
+  static std::pair<Strings, std::size_t> last;
   static std::shared_ptr<const ProgramRequests> requests;
   if (last.first != command || last.second < count) {
     requests = std::make_shared<const ProgramRequests>(read_requests(command, count));
@@ -182,8 +182,8 @@ void program_client(const Invocation& invocation, ClientPort& port, Done done) {
     for (const auto& [name, replied] : all.items()) {
       if (!value.contains(name) || repeats_request(value[name], replied)) continue;
       const std::string reason =
-          fmt::format("field '{}' differs from the request's, {}", name, quote(value[name]));
-      return done({OpType::info, value, Json::array({malformed_reply, reason, quote(reply)})});
+          fmt::format("field '{}' differs from the request's, {}", name, short_json(value[name]));
+      return done({OpType::info, value, Json::array({malformed_reply, reason, short_json(reply)})});
     }
     done({OpType::ok, all.empty() ? Json() : all});
   });
@@ -208,7 +208,7 @@ Sentence sentence_of(const std::string& text, const History& history) {
 }
 
 Workload make_program(const std::string& file, const WorkloadOptions& options) {
-  Words command = {file, "requests", std::to_string(options.seed)};
+  Strings command = {file, "requests", std::to_string(options.seed)};
   command.insert(command.end(), options.nodes.begin(), options.nodes.end());
   const auto requests = requests_of(command, options.max_operations);
   const auto next = [requests, sent = std::size_t{0}](int, Random&) mutable {
@@ -223,7 +223,7 @@ Workload make_program(const std::string& file, const WorkloadOptions& options) {
 /// Each line that the program prints is an anomaly: "wrong-sum: #17 read 3 instead of 5".
 CheckResult check_with(const std::string& file, const History& history) {
   constexpr std::size_t max_anomalies = 10'000;  // the output may be infinite
-  Words lines;
+  Strings lines;
   const std::string failure =
       read_lines_from({file, "check"}, to_jsonl(history), 600s, [&](const std::string& line) {
         lines.push_back(line);
@@ -232,7 +232,7 @@ CheckResult check_with(const std::string& file, const History& history) {
   if (!failure.empty()) {
     lines.resize(std::min<std::size_t>(lines.size(), 10));
     for (std::string& line : lines) line = "\nit printed: " + abbreviate(line);
-    throw std::invalid_argument(failure + joined(lines, ""));
+    throw std::invalid_argument(failure + join(lines, ""));
   }
   CheckResult result;
   for (const std::string& line : lines) {
@@ -252,7 +252,7 @@ CheckResult check_with(const std::string& file, const History& history) {
 
 }  // namespace
 
-WorkloadKind program_kind(const std::string& file) {
+WorkloadSpec program_workload(const std::string& file) {
   // The name is also that of a directory in the store, beside the link `latest`.
   std::string name = std::filesystem::path(file).stem();
   if (name.starts_with('.') || name == "latest") name = "workload-" + name;

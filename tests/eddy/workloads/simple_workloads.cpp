@@ -82,7 +82,7 @@ Indices neighbours_in(const std::string& topology, std::size_t i, std::size_t n)
 }
 
 /// The neighbours that Maelstrom suggests: {node: [neighbour, ...], ...}.
-Json make_topology(const std::string& topology, const std::vector<std::string>& nodes) {
+Json make_topology(const std::string& topology, const Strings& nodes) {
   Json neighbours = Json::object();
   if (topology == "line" && nodes.size() == 1) return neighbours;  // as in Maelstrom
   for (std::size_t i = 0; i < nodes.size(); ++i) {
@@ -171,14 +171,14 @@ Workload make_counter(Invocation (*next)(int, Random&), const WorkloadOptions& o
   return workload;
 }
 
-WorkloadKind counter_kind(const std::string& name, bool can_decrease) {
+WorkloadSpec counter_kind(const std::string& name, bool can_decrease) {
   // With powers of two, a sum shows which adds it includes.
   const auto script = [=, adds = 0](const ScriptTurn& turn, Random& random) mutable -> Invocation {
     if (!turn.writes) return {"read"};
     const std::int64_t delta = std::int64_t{1} << adds++ % 16;
     return {"add", can_decrease && random.chance(0.5) ? -delta : delta};
   };
-  return {.checker = checker_of(name),
+  return {.checker = find_checker(name),
           .make = std::bind_front(make_counter, can_decrease ? next_pn_counter : next_g_counter),
           .has_integer_values = true,
           .script_generator = script};
@@ -186,15 +186,15 @@ WorkloadKind counter_kind(const std::string& name, bool can_decrease) {
 
 }  // namespace
 
-std::vector<WorkloadKind> simple_kinds() {
-  return {{.checker = checker_of("echo"),
+std::vector<WorkloadSpec> simple_kinds() {
+  return {{.checker = find_checker("echo"),
            .make = make_echo,
            .final_reads = probe_after_faults({"echo", "Are you still there?"})},
-          {.checker = checker_of("unique-ids"),
+          {.checker = find_checker("unique-ids"),
            .make = make_unique_ids,
            .final_reads = probe_after_faults({"generate"})},
-          {.checker = checker_of("broadcast"), .make = make_broadcast, .has_topology = true},
-          {checker_of("g-set"), make_g_set},
+          {.checker = find_checker("broadcast"), .make = make_broadcast, .has_topology = true},
+          {find_checker("g-set"), make_g_set},
           counter_kind("g-counter", /*can_decrease=*/false),
           counter_kind("pn-counter", /*can_decrease=*/true)};
 }

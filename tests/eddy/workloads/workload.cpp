@@ -17,19 +17,19 @@ FinalGenerator each_thread(const std::vector<Invocation>& operations) {
   };
 }
 
-const WorkloadKind& workload_kind(const std::string& name) {
-  static const std::vector<WorkloadKind> families[] = {
+const WorkloadSpec& find_workload(const std::string& name) {
+  static const std::vector<WorkloadSpec> families[] = {
       simple_kinds(), txn_kinds(), {kafka_kind(), lin_kv_kind()}};
   for (const auto& family : families)
-    for (const WorkloadKind& kind : family)
+    for (const WorkloadSpec& kind : family)
       if (kind.checker.name == name) return kind;
-  static std::map<std::string, WorkloadKind> programs;
+  static std::map<std::string, WorkloadSpec> programs;
   if (std::filesystem::exists(name))
-    return programs.try_emplace(name, program_kind(name)).first->second;
+    return programs.try_emplace(name, program_workload(name)).first->second;
   throw std::invalid_argument(
       fmt::format("there is no workload '{}' and no such file; choose one of {}, or the path of a "
                   "custom workload",
-                  name, joined(workload_names(), ", ")));
+                  name, join(workload_names(), ", ")));
 }
 
 }  // namespace eddy

@@ -45,7 +45,7 @@ void find_inconsistent_offsets(const KafkaLog& log, CheckResult& result) {
     }
     result.add("inconsistent-offsets",
                Sentence("{} has {} messages at offset {}: {}.", log.name(), values.size(), offset,
-                        quote(values)) +
+                        short_json(values)) +
                    sightings,
                {{"key", log.key}, {"values", values}});
   }
@@ -138,14 +138,14 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
 
   Sentence sentence("{} {} {} (offset {}) right after {} (offset {})", op.client(),
                     what == "poll" ? "polled" : "sent", message.name(), to->first,
-                    quote(last->value), from->first);
+                    short_json(last->value), from->first);
   Json values = message.values();
   if (delta > 1) {
     Json skipped = Json::array();
     for (auto slot = std::next(from); slot != to; ++slot)
       skipped.push_back(slot->second.messages.front()->value);
     values["skipped"] = skipped.front();
-    sentence += Sentence(" and skipped {}.", quote(skipped));
+    sentence += Sentence(" and skipped {}.", short_json(skipped));
   } else {
     sentence += ", but offsets must increase.";
   }
@@ -190,7 +190,7 @@ Sentence unsent_message(const KafkaOp& op, const KafkaRecord& polled) {
   return Sentence(
       "{} polled {} from {}, but nobody is known to have sent message {}. Polls return lists of "
       "[offset, message].",
-      op.client(), quote(record), message->log->name(), quote(message->value));
+      op.client(), short_json(record), message->log->name(), short_json(message->value));
 }
 
 /// Reports why Maelstrom's checker would throw, if it would.
@@ -310,7 +310,7 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
             "never-committed",
             Sentence(
                 "{} got {} as the committed offset of key {}, although nobody had committed it.",
-                op->client(), quote(offset), abbreviate(key)),
+                op->client(), short_json(offset), abbreviate(key)),
             {{"key", key}});
     for (const KafkaLog* log : op->assigned)
       if (own.contains(log) && !returned.contains(log->key))
@@ -388,13 +388,13 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   }
 }
 
-/// Adds the figure "worst-realtime-lag": the longest time that a poll lagged behind, in seconds.
+/// Adds the metric "worst-realtime-lag": the longest time that a poll lagged behind, in seconds.
 void add_worst_lag(const KafkaHistory& history, CheckResult& result) {
   std::int64_t worst_ns = 0;
   for (const KafkaLag& lag : find_lags(history))
     worst_ns = std::max(worst_ns, lag.poll->invocation->time_ns - lag.known_since_ns);
   const double worst_s = static_cast<double>(worst_ns) / 1e9;
-  result.figures["worst-realtime-lag"]["lag"] = worst_s;
+  result.metrics["worst-realtime-lag"]["lag"] = worst_s;
   result.summary = fmt::format("lag         at most {:.2f} s\n", worst_s);
 }
 
@@ -420,16 +420,16 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   find_exception(kafka, result);
   if (result.verdict() == Verdict::unknown) return result;
 
-  const std::vector<std::string> errors = result.kinds();
-  std::vector<std::string> bad = errors;
+  const Strings errors = result.kinds();
+  Strings bad = errors;
   std::erase(bad, "int-send-skip");
-  result.figures = {{"error-types", errors}, {"bad-error-types", bad}, {"counts", Json::object()}};
+  result.metrics = {{"error-types", errors}, {"bad-error-types", bad}, {"counts", Json::object()}};
   add_worst_lag(kafka, result);
   for (const std::string& kind : errors)
     if (kind == "unseen")
-      result.figures["unseen"] = unseen;
+      result.metrics["unseen"] = unseen;
     else
-      result.figures["counts"][kind] = result.count(kind);
+      result.metrics["counts"][kind] = result.count(kind);
   return result;
 }
 

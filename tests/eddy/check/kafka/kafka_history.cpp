@@ -35,7 +35,7 @@ class KafkaReader {
         for (const Json& step : value) read_step(step, op);
     } catch (const std::exception& error) {
       throw OpError(completion,
-                    fmt::format("{} (see history-format.md): {}", error.what(), quote(value)));
+                    fmt::format("{} (see history-format.md): {}", error.what(), short_json(value)));
     }
     for (const auto& [message, offset] : op.sends) {
       message->sender = &op;
@@ -126,7 +126,7 @@ Offsets reached_offsets(const KafkaOp& op) {
 }  // namespace
 
 std::string KafkaMessage::name() const {
-  return fmt::format("message {} of {}", quote(value), log->name());
+  return fmt::format("message {} of {}", short_json(value), log->name());
 }
 
 Json KafkaMessage::values() const {

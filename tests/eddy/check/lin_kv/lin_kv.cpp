@@ -33,7 +33,7 @@ class KeyChecker {
     ops_.emplace_back(&op, other);
   }
 
-  /// Returns null if the key is linearizable, and otherwise its entry in the figure "keys".
+  /// Returns null if the key is linearizable, and otherwise its entry in the metric "keys".
   Json check(CheckResult& result) {
     try {
       const LinearizabilityResult found = search();
@@ -41,7 +41,8 @@ class KeyChecker {
       if (found.verdict == Verdict::unknown)
         throw CheckerError("too-many-orders", "too many operations were in flight at once");
     } catch (const CheckerError& error) {
-      result.add(error.code, Sentence("key {} cannot be checked: {}.", quote(key_), error.sentence),
+      result.add(error.code,
+                 Sentence("key {} cannot be checked: {}.", short_json(key_), error.sentence),
                  {{"key", key_}}, Severity::unknown);
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
@@ -61,7 +62,7 @@ class KeyChecker {
       result.add_strict_only("missing-key-unknown",
                              Sentence("the replies that key {} has no value cannot be checked: too "
                                       "many operations were in flight at once.",
-                                      quote(key_)),
+                                      short_json(key_)),
                              {{"key", key_}});
   }
 
@@ -101,7 +102,7 @@ class KeyChecker {
       if (same_value(op.value, other->value)) return;
       throw CheckerError("fail-value-differs",
                          Sentence("{} began with {} and failed with {}", client_of(op),
-                                  quote(op.value), quote(other->value)));
+                                  short_json(op.value), short_json(other->value)));
     }
     const bool has_end = other && other->type == OpType::ok;
     if (other && !has_end) lost_processes_.insert(op.process);
@@ -122,7 +123,7 @@ class KeyChecker {
                          client_of(op) + " did something other than read, write or cas");
     if (!value.is_array() && !value.is_null())
       throw CheckerError("not-a-list", Sentence("{} did a cas of {}, which is not [from, to]",
-                                                client_of(op), quote(value)));
+                                                client_of(op), short_json(value)));
     const Json from = value.size() > 0 ? value[0] : Json();
     const Json to = value.size() > 1 ? value[1] : Json();
     return {RegisterOp::Kind::cas, values_.intern(to), values_.intern(from)};
@@ -140,15 +141,16 @@ class KeyChecker {
   Sentence describe(const LinearizabilityResult& found) const {
     const RegisterOp& stuck = operations_[*found.stuck];
     const Op& op = *completions_[*found.stuck];
-    std::vector<std::string> held;
-    for (const auto& [value, order] : found.orders) held.push_back(quote(values_.value(value)));
-    std::string seen = fmt::format("replaced {} in", quote(values_.value(stuck.from)));
+    Strings held;
+    for (const auto& [value, order] : found.orders)
+      held.push_back(short_json(values_.value(value)));
+    std::string seen = fmt::format("replaced {} in", short_json(values_.value(stuck.from)));
     if (stuck.kind == RegisterOp::Kind::read)
-      seen = fmt::format("read {} from", quote(values_.value(stuck.value)));
+      seen = fmt::format("read {} from", short_json(values_.value(stuck.value)));
     if (op.type == OpType::fail) seen = "was told that there is no";
     Sentence sentence(
         "{} {} key {}, but no order of the operations allows that: the key held {} by then.",
-        client_of(op), seen, quote(key_), joined(held, " or "));
+        client_of(op), seen, short_json(key_), join(held, " or "));
     if (const Op* const previous = previous_ok(op)) sentence += mention(*previous, "");
     return sentence;
   }
@@ -212,7 +214,7 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
     if (entry["valid"] == false) failures.push_back(key.key());
     entries.push_back(std::move(entry));
   }
-  result.figures = {{"failures", failures}, {"keys", entries}};
+  result.metrics = {{"failures", failures}, {"keys", entries}};
   return result;
 }
 

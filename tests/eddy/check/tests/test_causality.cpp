@@ -15,7 +15,7 @@ void check_not_causal(const char* history) {
   const CheckResult result = check_script(history, "causal");
   CAPTURE(history, to_json(result));
   CHECK(result.verdict() == Verdict::invalid);
-  CHECK(result.figures["anomaly-types"] == Json::array({"causality"}));
+  CHECK(result.metrics["anomaly-types"] == Json::array({"causality"}));
   for (const char* weaker : {"causal-cerone", "strong-session-read-committed"})
     CHECK(check_script(history, weaker).verdict() == Verdict::valid);
 }

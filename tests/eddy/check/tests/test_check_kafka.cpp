@@ -41,7 +41,7 @@ History log_history(const std::string& text) {
 }
 
 CheckResult check_log(const std::string& text) {
-  return check(checker_of("kafka"), log_history(text));
+  return check(find_checker("kafka"), log_history(text));
 }
 
 const std::string sent = "0 send 0 1; 0 send 1 2; 0 send 2 3;";  ///< three messages
@@ -72,13 +72,13 @@ TEST_CASE("kafka's checker finds each of Maelstrom's errors") {
       {"1 assign; 2 assign", {{"empty-transaction-graph", 1}}}};
   for (const auto& [text, errors] : cases) {
     const CheckResult result = check_log(text);
-    CAPTURE(text, result.figures["counts"]);
+    CAPTURE(text, result.metrics["counts"]);
     Json types = Json::array();
     for (const auto& [type, count] : errors) {
       types.push_back(type);
-      if (type != "unseen") CHECK(result.figures["counts"][type] == count);
+      if (type != "unseen") CHECK(result.metrics["counts"][type] == count);
     }
-    CHECK(result.figures["error-types"] == types);
+    CHECK(result.metrics["error-types"] == types);
     // Maelstrom tolerates a skipped offset within a send.
     CHECK((result.verdict() == Verdict::valid) ==
           (errors.empty() || errors.count("int-send-skip") != 0));
@@ -97,17 +97,17 @@ TEST_CASE("kafka's errors are explained") {
 }
 
 TEST_CASE("a history that Maelstrom's checker cannot judge is unknown") {
-  CHECK(check_log("").figures["error"] == "null-pointer");
-  CHECK(check_log("0 send 0 1; 1 poll 0 7").figures["error"] == "no-writer-of-value");
-  CHECK(check_log("0 send 0 1; 1 poll").figures["error"] == "index-out-of-bounds");
-  CHECK(check_log("0 send 9000000000 1; 1 poll 9000000000 1").figures["error"] == "far-offsets");
+  CHECK(check_log("").metrics["error"] == "null-pointer");
+  CHECK(check_log("0 send 0 1; 1 poll 0 7").metrics["error"] == "no-writer-of-value");
+  CHECK(check_log("0 send 0 1; 1 poll").metrics["error"] == "index-out-of-bounds");
+  CHECK(check_log("0 send 9000000000 1; 1 poll 9000000000 1").metrics["error"] == "far-offsets");
 }
 
 TEST_CASE("what Maelstrom's checker for kafka overlooks is strict-only") {
   const auto overlooked = [](const std::string& text, const Json& committed = nullptr) {
     History history = log_history(text);
     history.back().committed = committed;
-    return strict_only_kinds(check(checker_of("kafka"), history));
+    return strict_only_kinds(check(find_checker("kafka"), history));
   };
   using Kinds = std::vector<std::string>;
   CHECK(overlooked("0 send 5 1; 1 poll 5 1; 2 send 3 2; 3 poll 3 2 5 1") == Kinds{"late-insert"});
@@ -124,7 +124,7 @@ TEST_CASE("what Maelstrom's checker for kafka overlooks is strict-only") {
 
 TEST_CASE("the worst lag is the longest time for which a poll missed a known message") {
   const Json lag =
-      check_log("0 send 0 1; 0 send 1 2; 1 poll 0 1; 1 poll 1 2").figures["worst-realtime-lag"];
+      check_log("0 send 0 1; 0 send 1 2; 1 poll 0 1; 1 poll 1 2").metrics["worst-realtime-lag"];
   CHECK(lag == Json{{"lag", 0.001}});
 }
 
@@ -132,8 +132,8 @@ TEST_CASE("a kafka operation with a malformed value is refused") {
   for (const char* value : {"7", "[7]", R"([["pull"]])", R"([["send","k"]])", R"([["poll",7]])",
                             R"([["poll",{"k":7}]])", R"([["poll",{"k":[["0",1]]}]])"}) {
     CAPTURE(value);
-    CHECK_THROWS_AS(
-        check(checker_of("kafka"), Script().invoke(0, "poll").ok(0, Json::parse(value)).history()),
-        OpError);
+    CHECK_THROWS_AS(check(find_checker("kafka"),
+                          Script().invoke(0, "poll").ok(0, Json::parse(value)).history()),
+                    OpError);
   }
 }

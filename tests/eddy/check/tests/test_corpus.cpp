@@ -106,7 +106,7 @@ void compare_model(const LabelledCase& labelled, const std::string& model, const
   if (is_ambiguous && model.ends_with("read-uncommitted")) return;
   CheckOptions options = labelled.options;
   options.consistency_models = {model};
-  const Json found = to_json(check(checker_of(labelled.workload), labelled.history, options));
+  const Json found = to_json(check(find_checker(labelled.workload), labelled.history, options));
   for (const char* field : {"valid", "error"})
     if (expected.contains(field) && expected[field] != found.value(field, Json()))
       differences.push_back(model + ": " + field);
@@ -151,10 +151,10 @@ std::vector<std::string> label_differences(const LabelledCase& labelled, const J
 void check_case(const LabelledCase& labelled) {
   REQUIRE(labelled.expected.contains("valid"));
   const Json result =
-      to_json(check(checker_of(labelled.workload), labelled.history, labelled.options));
+      to_json(check(find_checker(labelled.workload), labelled.history, labelled.options));
   INFO(labelled.name);
   CHECK(label_differences(labelled, result) == std::vector<std::string>{});
-  CHECK_NOTHROW(require_workload(checker_of(labelled.workload), labelled.history));
+  CHECK_NOTHROW(require_workload(find_checker(labelled.workload), labelled.history));
   check_texts(labelled.history, result);
   // Every verdict other than valid has an explanation.
   CHECK((result["valid"] == true || result.contains("explanations")));
@@ -163,7 +163,7 @@ void check_case(const LabelledCase& labelled) {
 bool is_valid(const LabelledCase& labelled, const std::string& model) {
   CheckOptions options;
   options.consistency_models = {model};
-  return check(checker_of(labelled.workload), labelled.history, options).verdict() ==
+  return check(find_checker(labelled.workload), labelled.history, options).verdict() ==
          Verdict::valid;
 }
 

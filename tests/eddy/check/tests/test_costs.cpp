@@ -14,7 +14,7 @@ namespace {
 double cost_ratio(const std::string& workload, const History& small, const History& large,
                   const char* model = "strict-serializable") {
   const auto judge = [&](const History& history) {
-    REQUIRE(check(checker_of(workload), history, {{model}}).verdict() == Verdict::valid);
+    REQUIRE(check(find_checker(workload), history, {{model}}).verdict() == Verdict::valid);
   };
   return cpu_time_ratio([&] { judge(small); }, [&] { judge(large); }, 8);
 }

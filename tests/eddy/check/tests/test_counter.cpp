@@ -12,7 +12,7 @@ using namespace eddy;
 namespace {
 
 CheckResult with_final_read(Script script, const Json& value) {
-  return checker_of("pn-counter").check(script.read(9, value).final().history(), {});
+  return find_checker("pn-counter").check(script.read(9, value).final().history(), {});
 }
 
 /// Why Maelstrom's checker fails on that history; empty if it does not.
@@ -38,11 +38,11 @@ Script adds_of(const std::vector<Json>& deltas) {
 TEST_CASE("a final read must return the sum of the acknowledged adds") {
   const CheckResult good = with_final_read(adds_of({2, 3}), 5);
   CHECK(good.verdict() == Verdict::valid);
-  CHECK(good.figures["final-reads"] == Json::array({5}));
-  CHECK(good.figures["acceptable"] == Json::array({Json::array({5, 5})}));
+  CHECK(good.metrics["final-reads"] == Json::array({5}));
+  CHECK(good.metrics["acceptable"] == Json::array({Json::array({5, 5})}));
   const CheckResult bad = with_final_read(adds_of({2, 3}), 4);
   CHECK(bad.verdict() == Verdict::invalid);
-  CHECK(bad.figures["errors"][0]["value"] == 4);
+  CHECK(bad.metrics["errors"][0]["value"] == 4);
   CHECK(bad.count("final-read") == 1);
 }
 
@@ -67,8 +67,8 @@ TEST_CASE("the acceptable sums are those of all subsets of indefinite adds") {
       for (const std::int64_t sum : without) expected.insert(sum + delta);
     }
     std::set<std::int64_t> found;
-    const CheckResult result = checker_of("pn-counter").check(script.history(), {});
-    for (const Json& range : result.figures["acceptable"])
+    const CheckResult result = find_checker("pn-counter").check(script.history(), {});
+    for (const Json& range : result.metrics["acceptable"])
       for (auto sum = range[0].get<std::int64_t>(); sum <= range[1]; ++sum) found.insert(sum);
     REQUIRE(found == expected);
   }
@@ -119,9 +119,9 @@ TEST_CASE("strange reads of a counter are strict-only") {
 }
 
 TEST_CASE("after a kill a counter may go back") {
-  CHECK(checker_of("pn-counter")
+  CHECK(find_checker("pn-counter")
             .check(adds_of({2}).read(1, 2).read(1, 0).history(), {})
             .count("went-back") == 1);
   const Script killed = adds_of({2}).read(1, 2).fault("kill").read(1, 0);
-  CHECK(checker_of("pn-counter").check(killed.history(), {}).findings.empty());
+  CHECK(find_checker("pn-counter").check(killed.history(), {}).findings.empty());
 }

@@ -35,7 +35,7 @@ class CrashTest {
   std::string as_survivors() const { return judge(history_of_survivors(history())); }
 
   std::string judge(const History& history) const {
-    return first_finding(check_crash_tolerance(checker_of(workload_), history, first_final_));
+    return first_finding(check_crash_tolerance(find_checker(workload_), history, first_final_));
   }
 
  private:

@@ -39,7 +39,7 @@ TEST_CASE("EDN is read as the JSON that eddy would write") {
       {"; first\n #tag{:f :read #_ignored, :at #inst \"2024\"}", R"({"at":"2024","f":"read"})"}};
   for (const auto& [edn, json] : cases) {
     CAPTURE(edn);
-    CHECK(read_edn(edn) == parse_exactly(json));
+    CHECK(read_edn(edn) == parse_json(json));
   }
 }
 

@@ -35,7 +35,7 @@ TEST_CASE("a history is the same after writing and reading") {
   History history =
       Script().invoke(0, "read").ok(0, {1, "a", {{"k", 2.5}}}).final().fault("kill").history();
   history[0].seek_to_beginning = true;
-  history[0].value = parse_exactly("[1800000000000000000001]");
+  history[0].value = parse_json("[1800000000000000000001]");
   history[1].unrequested = {"j"};
   history[2].error = {"e", 1};
   const std::string text = to_jsonl(history);
@@ -100,5 +100,5 @@ TEST_CASE("a quotation has at most 200 bytes and ends with a whole character") {
   std::string umlauts;
   for (int i = 0; i < 150; ++i) umlauts += "\u00e4";
   CHECK(abbreviate(umlauts) == umlauts.substr(0, 196) + "...");
-  CHECK(quote(Json("\xff")) == "\"\ufffd\"");
+  CHECK(short_json(Json("\xff")) == "\"\ufffd\"");
 }

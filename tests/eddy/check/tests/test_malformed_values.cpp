@@ -24,7 +24,7 @@ CheckResult check_exchanges(const std::string& workload, const std::vector<Excha
     script.invoke(process, f, Json::parse(request)).ok(process, Json::parse(reply));
     ++process;
   }
-  return check(checker_of(workload), script.history(), {{"read-uncommitted"}});
+  return check(find_checker(workload), script.history(), {{"read-uncommitted"}});
 }
 
 CheckResult check_poll(const char* messages) {

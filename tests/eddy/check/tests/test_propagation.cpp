@@ -24,12 +24,12 @@ CheckResult check_propagation(const std::string& workload, const Script& script,
     op.client = "c" + std::to_string(op.process);
     op.node = "n" + std::to_string(op.process % 3);
   }
-  return checker_of(workload).check_propagation(history,
-                                                {.nodes = {"n0", "n1", "n2"}, .latency = latency});
+  return find_checker(workload).check_propagation(
+      history, {.nodes = {"n0", "n1", "n2"}, .latency = latency});
 }
 
 int stale_reads(const std::string& workload, const Script& script, Time latency = 0ms) {
-  return check_propagation(workload, script, latency).figures["stale-count"].get<int>();
+  return check_propagation(workload, script, latency).metrics["stale-count"].get<int>();
 }
 
 Script cut(const Links& links) {

@@ -8,7 +8,7 @@ using namespace eddy;
 namespace {
 
 CheckResult check_set(const Script& script) {
-  return check(checker_of("g-set"), script.history());
+  return check(find_checker("g-set"), script.history());
 }
 
 Script one_add() {
@@ -22,21 +22,21 @@ const Json no_values = Json::array();
 TEST_CASE("an element in the latest read is stable") {
   const CheckResult result = check_set(one_add().read(1, {7}));
   CHECK(result.verdict() == Verdict::valid);
-  CHECK(result.figures["attempt-count"] == 1);
-  CHECK(result.figures["stable-count"] == 1);
-  CHECK(result.figures["stable-latencies"]["1"] == 0);
-  CHECK_FALSE(result.figures.contains("lost-latencies"));
+  CHECK(result.metrics["attempt-count"] == 1);
+  CHECK(result.metrics["stable-count"] == 1);
+  CHECK(result.metrics["stable-latencies"]["1"] == 0);
+  CHECK_FALSE(result.metrics.contains("lost-latencies"));
 }
 
 TEST_CASE("a known element that is missing from the latest read is lost") {
   const CheckResult result = check_set(one_add().read(1, {7}).read(1, no_values));
   CHECK(result.verdict() == Verdict::invalid);
-  CHECK(result.figures["lost"] == Json::array({7}));
+  CHECK(result.metrics["lost"] == Json::array({7}));
   CHECK(result.count("lost") == 1);
   // A read makes an element known, too.
   CHECK(check_set(Script().invoke(0, "add", 7).info(0).read(1, {7}).read(1, no_values))
-            .figures["lost"] == Json::array({7}));
-  CHECK(check_set(Script().invoke(0, "add", 7).info(0).read(1, no_values)).figures["lost-count"] ==
+            .metrics["lost"] == Json::array({7}));
+  CHECK(check_set(Script().invoke(0, "add", 7).info(0).read(1, no_values)).metrics["lost-count"] ==
         0);
 }
 
@@ -46,7 +46,7 @@ TEST_CASE("a lost element is explained") {
     op.client = "c" + std::to_string(op.process + 1);
     op.node = "n" + std::to_string(op.process);
   }
-  CHECK(first_finding(check(checker_of("g-set"), history)) ==
+  CHECK(first_finding(check(find_checker("g-set"), history)) ==
         "lost: c2 of n1 did not read value 7, 10.3 s after n0 had acknowledged it.");
 }
 
@@ -68,9 +68,9 @@ TEST_CASE("a set without stable elements is unknown") {
 TEST_CASE("an element is stale until the last read that misses it") {
   const CheckResult result = check_set(one_add().wait_ms(29).read(1, no_values).read(1, {7}));
   CHECK(result.verdict() == Verdict::valid);
-  CHECK(result.figures["stale"] == Json::array({7}));
-  CHECK(result.figures["stable-latencies"]["1"] == 30);
-  CHECK(result.figures["worst-stale"][0]["stable-latency"] == 30);
+  CHECK(result.metrics["stale"] == Json::array({7}));
+  CHECK(result.metrics["stable-latencies"]["1"] == 30);
+  CHECK(result.metrics["worst-stale"][0]["stable-latency"] == 30);
 }
 
 TEST_CASE("strange reads of a set are strict-only") {
@@ -80,5 +80,5 @@ TEST_CASE("strange reads of a set are strict-only") {
   for (const char* kind : {"repeated", "failed-but-read"}) CHECK(result.count(kind) == 1);
   CHECK(strict_only_kinds(result).size() == 3);  // and a value that nobody added
   CHECK(check_set(one_add().read(1, nullptr).read(1, {7})).count("null-list") == 1);
-  CHECK_THROWS_AS(check(checker_of("broadcast"), Script().read(0, 5).history()), OpError);
+  CHECK_THROWS_AS(check(find_checker("broadcast"), Script().read(0, 5).history()), OpError);
 }

@@ -42,7 +42,7 @@ inline History txn_history(const std::string& text) {
 /// Judges a txn_history() by a consistency model.
 inline CheckResult check_script(const std::string& text, const std::string& model) {
   const bool has_lists = text.find("append") != std::string::npos;
-  return check(checker_of(has_lists ? "txn-list-append" : "txn-rw-register"), txn_history(text),
+  return check(find_checker(has_lists ? "txn-list-append" : "txn-rw-register"), txn_history(text),
                {{model}});
 }
 

@@ -62,7 +62,7 @@ TEST_CASE("each consistency model forbids its anomalies and no others") {
     CAPTURE(anomaly.name);
     const CheckResult result = check_script(anomaly.history, anomaly.forbidden_by);
     CHECK(result.verdict() == Verdict::invalid);
-    CHECK(result.figures["anomaly-types"] == Json::array({anomaly.name}));
+    CHECK(result.metrics["anomaly-types"] == Json::array({anomaly.name}));
     if (anomaly.allowed_by != nullptr)
       CHECK(check_script(anomaly.history, anomaly.allowed_by).verdict() == Verdict::valid);
     else
@@ -83,7 +83,7 @@ TEST_CASE("a serial history satisfies every model") {
 TEST_CASE("all requested models must hold") {
   const History history = txn_history("0 txn w x 1 \n 0 txn r x");
   const auto valid = [&](const std::vector<std::string>& models) {
-    return check(checker_of("txn-rw-register"), history, {models}).verdict() == Verdict::valid;
+    return check(find_checker("txn-rw-register"), history, {models}).verdict() == Verdict::valid;
   };
   CHECK(valid({"serializable", "strong-session-read-committed"}));
   CHECK_FALSE(valid({"serializable", "strong-session-serializable"}));
@@ -136,17 +136,17 @@ TEST_CASE("what Elle overlooks is strict-only") {
 
 TEST_CASE("a history that Elle cannot judge is unknown") {
   CHECK(
-      check_script("0 txn w x 1 \n 1 txn w x 1 \n 2 txn r x 1", "serializable").figures["error"] ==
+      check_script("0 txn w x 1 \n 1 txn w x 1 \n 2 txn r x 1", "serializable").metrics["error"] ==
       "written-by-more-than-one-op");
   History history = txn_history("0 txn r x, w x 1 \n 1 txn r y");
   history.back().value[0][1] = 7;
-  CHECK(check(checker_of("txn-rw-register"), history).figures["error"] == "mixed-key-types");
+  CHECK(check(find_checker("txn-rw-register"), history).metrics["error"] == "mixed-key-types");
 }
 
 TEST_CASE("values that are no transactions are refused") {
   for (const char* value : {"7", "[5]", R"([["r",1]])", R"([["append",1,2]])"}) {
     History history = txn_history("0 txn r x");
     history.back().value = Json::parse(value);
-    CHECK_THROWS_AS(check(checker_of("txn-rw-register"), history), HistoryError);
+    CHECK_THROWS_AS(check(find_checker("txn-rw-register"), history), HistoryError);
   }
 }

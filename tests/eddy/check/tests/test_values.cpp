@@ -5,7 +5,7 @@
 using namespace eddy;
 
 TEST_CASE("values are the same if value and type are equal") {
-  const Json large = parse_exactly("18446744073709551616");
+  const Json large = parse_json("18446744073709551616");
   Interner numbers;
   const std::vector<Json> different = {5,
                                        5.0,
@@ -15,7 +15,7 @@ TEST_CASE("values are the same if value and type are equal") {
                                        Json::array({1}),
                                        Json::array({1.0}),
                                        large,
-                                       parse_exactly("18446744073709551617")};
+                                       parse_json("18446744073709551617")};
   for (std::size_t i = 0; i < different.size(); ++i) {
     CHECK(numbers.intern(different[i]) == i);
     for (std::size_t j = 0; j < different.size(); ++j)
@@ -29,8 +29,8 @@ TEST_CASE("values are the same if value and type are equal") {
 
 TEST_CASE("values are ordered as in Clojure") {
   const auto less = [](const char* a, const char* b) {
-    return compare_values(parse_exactly(a), parse_exactly(b)) < 0 &&
-           compare_values(parse_exactly(b), parse_exactly(a)) > 0;
+    return compare_values(parse_json(a), parse_json(b)) < 0 &&
+           compare_values(parse_json(b), parse_json(a)) > 0;
   };
   CHECK(less("1.5", "2"));
   CHECK(less("9223372036854775807", "18446744073709551616"));

@@ -18,7 +18,7 @@ void add_dirty_read(const TxnHistory& history, const std::string& anomaly, const
                     AnomalyCollector& collector) {
   collector.add(anomaly,
                 Sentence("{} read {} from key {}, which {} {}{}", client_of(*reader.invocation),
-                         quote(history.value_of(version)), quote(history.key_of(version)),
+                         short_json(history.value_of(version)), short_json(history.key_of(version)),
                          client_of(*writer.invocation), history.write_verb(), why),
                 values_of(history, version));
 }
@@ -107,8 +107,8 @@ void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
     collector.add("lost-update",
                   Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
                            "each other's writes: those of {}.",
-                           txns.size(), quote(history.value_of(version)),
-                           quote(history.key_of(version)), history.write_verb(), names),
+                           txns.size(), short_json(history.value_of(version)),
+                           short_json(history.key_of(version)), history.write_verb(), names),
                   values_of(history, version));
   }
 }
@@ -124,8 +124,8 @@ void find_internal_nulls(const TxnHistory& history, AnomalyCollector& collector)
         collector.result.add_strict_only(
             "internal-null",
             Sentence("{} read null and then the value {} of key {}.", client_of(*txn.invocation),
-                     quote(history.value_of(micro_op.version)),
-                     quote(history.key_of(micro_op.version))),
+                     short_json(history.value_of(micro_op.version)),
+                     short_json(history.key_of(micro_op.version))),
             values_of(history, micro_op.version));
       null_before = micro_op.is_null;
     }
@@ -162,10 +162,10 @@ StepReason reason_of(const TxnHistory& history, const VersionOrder& order, const
       data["type"] = is_wr ? "wr" : is_rw ? "rw" : "ww";
       const std::string before =
           fmt::format(" {} {} {} key {}", is_rw ? "read" : history.write_verb(),
-                      quote(data["value"]), is_rw ? "from" : "to", quote(data["key"]));
+                      short_json(data["value"]), is_rw ? "from" : "to", short_json(data["key"]));
       if (is_wr)
         return {data, before + ", which ", step.from == step.to ? " had read before" : " read"};
-      const std::string next = quote(history.value_of(second));
+      const std::string next = short_json(history.value_of(second));
       return history.has_lists ? StepReason{data, before + ", after which ", " appended " + next}
                                : StepReason{data, before + ", which ", " replaced by " + next};
     }
@@ -232,8 +232,8 @@ const std::vector<ConsistencyModel>& consistency_models() {
   return models;
 }
 
-Words consistency_model_names() {
-  Words names;
+Strings consistency_model_names() {
+  Strings names;
   for (const ConsistencyModel& model : consistency_models()) names.push_back(model.name);
   return names;
 }
@@ -269,7 +269,7 @@ AnomalyCollector::AnomalyCollector(const CheckOptions& options) {
     const auto model = std::ranges::find(consistency_models(), name, &ConsistencyModel::name);
     if (model == consistency_models().end())
       throw std::invalid_argument(fmt::format("unknown consistency model '{}'; known: {}", name,
-                                              joined(consistency_model_names(), ", ")));
+                                              join(consistency_model_names(), ", ")));
     models_.push_back(*model);
   }
 }
@@ -326,13 +326,13 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
                    (history.has_lists ? "" : " Maelstrom calls such a history invalid."),
                Json::object(), history.has_lists ? Severity::unknown : Severity::invalid);
   }
-  if (result.verdict() != Verdict::valid) result.figures["anomaly-types"] = result.kinds();
+  if (result.verdict() != Verdict::valid) result.metrics["anomaly-types"] = result.kinds();
   return result;
 }
 
 Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version) {
-  const std::string key = quote(history.key_of(version));
-  const std::string value = quote(history.value_of(version));
+  const std::string key = short_json(history.key_of(version));
+  const std::string value = short_json(history.value_of(version));
   if (history.has_lists && !history.is_initial(version))
     return Sentence("{} read key {} up to {}", client_of(*txn.invocation), key, value);
   return Sentence("{} read {} from key {}", client_of(*txn.invocation), value, key);

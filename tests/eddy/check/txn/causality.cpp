@@ -199,7 +199,7 @@ class CausalityChecker {
   }
 
   void report(const Constraint& constraint) {
-    const std::string value = quote(history_.value_of(constraint.earlier));
+    const std::string value = short_json(history_.value_of(constraint.earlier));
     const std::string missing = history_.has_lists ? " without " + value : "";
     collector_.add("causality",
                    Sentence("{}{}, although in causal order {} had already {} {} there.",

@@ -135,7 +135,7 @@ class AnomalyCollector {
 };
 
 /// Finds G1a, G1b, lost updates, causality violations and cycles, and adds them to what the
-/// workload's checker has found. Returns the result with the figure "anomaly-types".
+/// workload's checker has found. Returns the result with the metric "anomaly-types".
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
                        AnomalyCollector& collector);
 

@@ -55,11 +55,11 @@ TEST_CASE("a strict test with kill needs a node that survives it") {
     TestOptions options = simulation_options(workload);
     options.faults = {"kill"};
     const bool is_kafka = options.workload == "kafka";
-    options.node_arguments = is_kafka ? Words{"--acks", "local"} : Words{};
+    options.node_arguments = is_kafka ? Strings{"--acks", "local"} : Strings{};
     CHECK(error_of(options) == "");
     options.strict = true;
     CHECK(contains(error_of(options), "not durable"));
-    options.node_arguments = is_kafka ? Words{} : Words{"--durable"};
+    options.node_arguments = is_kafka ? Strings{} : Strings{"--durable"};
     CHECK(error_of(options) == "");
   }
 }

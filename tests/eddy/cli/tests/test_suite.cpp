@@ -27,7 +27,7 @@ class SuiteRunner : public CommandLine {
 
 }  // namespace
 
-TEST_CASE("a suite holds figures against their limits, and its page links to the reports") {
+TEST_CASE("a suite holds metrics against their limits, and its page links to the reports") {
   SuiteRunner eddy;
   eddy.write("table",
              "few  | -w broadcast --time-limit 5 --node-count 3 | msgs/op<10\n"
@@ -49,7 +49,7 @@ TEST_CASE("a line that is no part is an error that names it") {
        {"a | -w echo | max-ms=1", "a | -w echo | speed<1", "a", "a | -w echo --seeds 9"}) {
     eddy.write("table", line);
     CHECK(eddy.run("suite table") == 254);
-    CHECK(contains(eddy.output(), line.ends_with("speed<1") ? "no figure 'speed'" : line));
+    CHECK(contains(eddy.output(), line.ends_with("speed<1") ? "no metric 'speed'" : line));
   }
   eddy.write("table", "a b | -w echo\na c | -w echo\n");
   CHECK(eddy.run("suite table") == 254);
@@ -96,20 +96,20 @@ TEST_CASE("a suite finds programs with other names") {
 }
 
 TEST_CASE("a program's name says which parts it is for") {
-  const auto program = [](const Words& names, const char* part, const char* workload) {
+  const auto program = [](const Strings& names, const char* part, const char* workload) {
     SuiteRunner eddy;
     for (const std::string& name : names) eddy.write(name, "");
     return find_program(eddy.directory(), part, workload).filename().string();
   };
-  const Words words = {"grow-only-counter", "uid-generation",  "replicated-logs",
-                       "TotallyAvailable",  "txn-list-append", "pn_counter"};
+  const Strings words = {"grow-only-counter", "uid-generation",  "replicated-logs",
+                         "TotallyAvailable",  "txn-list-append", "pn_counter"};
   CHECK(program(words, "2", "unique-ids") == "uid-generation");
   CHECK(program(words, "4", "g-counter") == "grow-only-counter");
   CHECK(program(words, "5b", "kafka") == "replicated-logs");
   CHECK(program(words, "6b-partition", "txn-rw-register") == "TotallyAvailable");
   CHECK(program(words, "mine", "pn-counter") == "pn_counter");
   CHECK(program(words, "1", "echo") == "");
-  const Words numbers = {"3a-broadcast", "broadcast3c.py", "03_d", "challenge-4", "05-echo"};
+  const Strings numbers = {"3a-broadcast", "broadcast3c.py", "03_d", "challenge-4", "05-echo"};
   CHECK(program(numbers, "3a", "broadcast") == "3a-broadcast");
   CHECK(program(numbers, "3b", "broadcast") == "broadcast3c.py");
   CHECK(program(numbers, "3c", "broadcast") == "broadcast3c.py");

@@ -2,8 +2,8 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
+#include "tests/eddy/cluster/in_process_host.hpp"
 #include "tests/eddy/cluster/nemesis.hpp"
-#include "tests/eddy/cluster/simulated_host.hpp"
 
 using namespace eddy;
 
@@ -108,7 +108,7 @@ TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") 
   VirtualLoop loop;
   Network network(loop, Random(1), {});
   Cluster cluster(loop, network, {"n0"}, [&](const std::string& id, NodeHost::OnMessage send) {
-    return std::make_unique<SimulatedHost>(
+    return std::make_unique<InProcessHost>(
         loop, Random(1), [](glomers::Node&) {}, id, NodeLog::Options(), send);
   });
   loop.at(100s, [&] { cluster.start([] {}); });

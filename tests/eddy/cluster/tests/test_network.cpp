@@ -195,7 +195,7 @@ TEST_CASE("an observer sees each message that is sent, received or lost") {
 }
 
 TEST_CASE("the bytes of bodies between servers are counted") {
-  const Json body = parse_exactly(
+  const Json body = parse_json(
       R"({"type":"a\"é\n","":[],"o":{},"l":[-12,0,1.5,true,false,null,123456789012345678901234]})");
   Ends ends;
   ends.network.send({"n0", "n1", body});
@@ -203,8 +203,8 @@ TEST_CASE("the bytes of bodies between servers are counted") {
   ends.network.send({"n0", "c1", body});
   Traffic traffic = ends.network.traffic();
   traffic.operations = 2;
-  CHECK(traffic.to_json()["servers"]["bytes"] == 2 * json_text(body).size());
-  CHECK(traffic.to_json()["servers"]["bytes-per-op"] == json_text(body).size());
+  CHECK(traffic.to_json()["servers"]["bytes"] == 2 * dump_json(body).size());
+  CHECK(traffic.to_json()["servers"]["bytes-per-op"] == dump_json(body).size());
 }
 
 TEST_CASE("a stalled link delivers all its messages in order when it recovers") {

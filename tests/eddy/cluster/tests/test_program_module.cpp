@@ -5,7 +5,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/cluster/simulated_host.hpp"
+#include "tests/eddy/cluster/in_process_host.hpp"
 
 // CMake defines EDDY_BROKEN_NODE as the path of a program, which has its module beside it.
 
@@ -43,7 +43,7 @@ std::string with_module(const fs::path& bin, const fs::path& module) {
 TEST_CASE("a node can be loaded from its module") {
   VirtualLoop loop;
   std::vector<Json> sent;
-  SimulatedHost host(loop, glomers::Random(1), load_application(EDDY_BROKEN_NODE, {}), "n0", {},
+  InProcessHost host(loop, glomers::Random(1), load_application(EDDY_BROKEN_NODE, {}), "n0", {},
                      [&](const Message& message) { sent.push_back(message.body); });
   host.start();
   host.deliver(

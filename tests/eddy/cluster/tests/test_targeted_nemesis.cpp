@@ -1,8 +1,8 @@
 #include <map>
 
 #include "tests/catch.hpp"
+#include "tests/eddy/cluster/in_process_host.hpp"
 #include "tests/eddy/cluster/nemesis.hpp"
-#include "tests/eddy/cluster/simulated_host.hpp"
 
 using namespace eddy;
 
@@ -26,7 +26,7 @@ std::vector<FaultSpan> targeted_faults(const std::vector<std::string>& faults, T
   Network network(loop, Random(1), {.latency = {1ms}, .delivery = Network::Delivery::ideal});
   Cluster cluster(loop, network, {"n0", "n1", "n2", "n3", "n4"},
                   [&](const std::string& id, NodeHost::OnMessage send) {
-                    return std::make_unique<SimulatedHost>(loop, Random(1), install, id,
+                    return std::make_unique<InProcessHost>(loop, Random(1), install, id,
                                                            NodeLog::Options(), send);
                   });
   History history;

@@ -174,7 +174,7 @@ void Disk::sync_all() {
   for (const auto& [inode, file] : files_) file->sync();
 }
 
-std::vector<std::string> Disk::lose_unsynced(Random& random) {
+Strings Disk::lose_unsynced(Random& random) {
   const Tree before = scan();
   const Tree after = random.below(2) == 0 ? synced_tree_ : before;
   std::set<std::string> changed;

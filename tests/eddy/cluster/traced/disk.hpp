@@ -9,7 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "tests/eddy/cluster/choices.hpp"
+#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
 
@@ -39,7 +40,7 @@ class Disk {
 
   /// Replaces the directory with what a power failure leaves, and returns the names that differ.
   /// Never writes to an existing file, as that might be a link to someone else's.
-  std::vector<std::string> lose_unsynced(Random& random);
+  Strings lose_unsynced(Random& random);
 
  private:
   struct File;

@@ -97,7 +97,7 @@ bool Tracer::begin_file_call(TracedThread& thread, Registers& r) {
   const bool is_harmless = file.ends_with(" (deleted)") || file.starts_with("/proc/") ||
                            file.find("/__pycache__/") != std::string::npos ||
                            (call == SYS_mmap && !(r[2] & PROT_WRITE));
-  if (is_outside && changed && !is_harmless) node.outside_file = printable(file);
+  if (is_outside && changed && !is_harmless) node.outside_file = escape_controls(file);
   // These calls take no time and no random number: how many a program needs depends on the machine
   // (/proc/self/mountinfo) and on earlier runs (Python's __pycache__).
   thread.spin_count = node.page->spin_count = 0;

@@ -190,10 +190,9 @@ bool mount_private_files(const RandomPipe& random) {
 void clean_environment(const std::string& program, const std::string& directory) {
   // The JVM and .NET would create files in /tmp that are named after the process id, which nodes in
   // parallel tests share.
-  std::vector<std::string> kept = {"LANG=C.UTF-8", "TZ=UTC", "TMPDIR=" + directory,
-                                   "DOTNET_EnableDiagnostics=0",
-                                   "JAVA_TOOL_OPTIONS=-XX:+PerfDisableSharedMem"};
-  std::vector<std::string> endings = {"PATH", "HOME", "ROOT", "LIB", "LIBS", "USER"};
+  Strings kept = {"LANG=C.UTF-8", "TZ=UTC", "TMPDIR=" + directory, "DOTNET_EnableDiagnostics=0",
+                  "JAVA_TOOL_OPTIONS=-XX:+PerfDisableSharedMem"};
+  Strings endings = {"PATH", "HOME", "ROOT", "LIB", "LIBS", "USER"};
   if (is_go_program(program)) {
     kept.push_back("PATH=/usr/local/bin:/usr/bin:/bin");
     if (const char* const home = std::getenv("HOME"))

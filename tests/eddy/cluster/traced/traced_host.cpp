@@ -7,9 +7,8 @@ namespace {
 
 class TracedHost : public ProcessHost {
  public:
-  TracedHost(Tracer& tracer, Random random, const std::vector<std::string>& command,
-             const std::string& id, const NodeLog::Options& log, OnMessage on_message,
-             bool power_fails)
+  TracedHost(Tracer& tracer, Random random, const Strings& command, const std::string& id,
+             const NodeLog::Options& log, OnMessage on_message, bool power_fails)
       : ProcessHost(tracer, command, id, log, std::move(on_message)),
         tracer_(tracer),
         node_(*this, random) {
@@ -31,8 +30,8 @@ class TracedHost : public ProcessHost {
   void resume() override { node_.paused = false; }
   void set_clock_rate(double rate) override { node_.clock.set_rate(rate, tracer_.now()); }
   void reseed(Random random) override { node_.random = random; }
-  std::vector<std::string> lose_unsynced() override {
-    std::vector<std::string> changed;
+  Strings lose_unsynced() override {
+    Strings changed;
     node_.use_disk([&](Disk& disk) { changed = disk.lose_unsynced(node_.random); });
     return changed;
   }
@@ -55,7 +54,7 @@ class TracedHost : public ProcessHost {
   }
 
  private:
-  pid_t start_process(const std::vector<std::string>& command, Streams streams) override {
+  pid_t start_process(const Strings& command, Streams streams) override {
     const pid_t pid = tracer_.fork_process(node_, command.front());
     if (pid == 0) execute(command, streams);
     return pid;
@@ -85,7 +84,7 @@ class TracedHost : public ProcessHost {
 
 }  // namespace
 
-std::unique_ptr<NodeHost> Tracer::make_host(std::vector<std::string> command, const std::string& id,
+std::unique_ptr<NodeHost> Tracer::make_host(Strings command, const std::string& id,
                                             const NodeLog::Options& log,
                                             NodeHost::OnMessage on_message) {
   return std::make_unique<TracedHost>(*this, random_.split(), command, id, log,

@@ -9,8 +9,8 @@ namespace eddy {
 class TracedLoop : public PollLoop {
  public:
   /// `command` is the program's absolute path and its arguments. The loop must outlive the host.
-  virtual std::unique_ptr<NodeHost> make_host(std::vector<std::string> command,
-                                              const std::string& id, const NodeLog::Options& log,
+  virtual std::unique_ptr<NodeHost> make_host(Strings command, const std::string& id,
+                                              const NodeLog::Options& log,
                                               NodeHost::OnMessage on_message) = 0;
 
   /// Called every few real milliseconds while a thread of a node computes; may be null.

@@ -208,7 +208,7 @@ class Tracer : public TracedLoop {
   ~Tracer() override;
 
   Time now() const override { return now_; }
-  std::unique_ptr<NodeHost> make_host(std::vector<std::string> command, const std::string& id,
+  std::unique_ptr<NodeHost> make_host(Strings command, const std::string& id,
                                       const NodeLog::Options& log,
                                       NodeHost::OnMessage on_message) override;
 

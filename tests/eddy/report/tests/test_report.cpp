@@ -223,12 +223,12 @@ TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a n
   for (int i = 0; i < 500; ++i)
     log_message(log, {"n0", "n1", {{"type", "append"}, {"round", i}, {"term", 1 + i / 400}}},
                 i * 1ms);
-  CHECK(timeline(trial, log).lines.size() == 4);
-  CHECK(contains(timeline(trial, log).lines[0], "(and 399 more like it)"));
+  CHECK(build_timeline(trial, log).lines.size() == 4);
+  CHECK(contains(build_timeline(trial, log).lines[0], "(and 399 more like it)"));
   for (int i = 0; i < 115; ++i)
     log_message(log, {"n0", "lin-kv", {{"type", i < 100 ? "early" : "decisive"}}},
                 i < 100 ? 1ms : 510ms);
-  const Words lines = timeline(trial, log).excerpt;
+  const Strings lines = build_timeline(trial, log).excerpt;
   CHECK(lines.size() <= 40);
   CHECK(std::ranges::count_if(lines, [](const auto& line) { return contains(line, "decisive"); }) ==
         15);
@@ -255,9 +255,9 @@ TEST_CASE("timeouts that no fault explains are listed first") {
   CHECK(first_explanation(Script().fault("kill", {"n0"}).at_ms(5).invoke(0, "read").info(0)) == "");
 }
 
-TEST_CASE("a figure beyond its limit means nothing if the machine was busy") {
+TEST_CASE("a metric beyond its limit means nothing if the machine was busy") {
   const Json wordy = {{"valid", true}, {"net", {{"servers", {{"bytes-per-op", 400}}}}}};
-  CHECK(figures_text(make_row(wordy)) == "bytes/op 400");
+  CHECK(format_metrics(make_row(wordy)) == "bytes/op 400");
   CHECK(make_row(wordy, {{"bytes/op", 300}})["verdict"] == "over limit");
   const Json slow = {{"valid", true}, {"net", {{"servers", {{"msgs-per-op", 40}}}}}};
   const auto row_with = [&](const Json& more) {
@@ -272,10 +272,10 @@ TEST_CASE("a figure beyond its limit means nothing if the machine was busy") {
   Json busy_and_wordy = wordy;
   busy_and_wordy["lateness"]["matters"] = true;
   CHECK(make_row(busy_and_wordy, {{"bytes/op", 300}})["may-repeat"] == false);
-  CHECK(busy["why"] == "the machine was busy, so these figures say nothing about the node");
+  CHECK(busy["why"] == "the machine was busy, so these metrics say nothing about the node");
 }
 
-TEST_CASE("an operation's latencies are figures of a table") {
+TEST_CASE("an operation's latencies are metrics of a table") {
   const Json results = {{"valid", true}, {"latencies", {{"read-all", {{"p99", 7}}}}}};
   CHECK(make_row(results, {{"read-all-p99-ms", 8}})["verdict"] == "valid");
   CHECK(make_row(results, {{"read-all-p99-ms", 6}})["verdict"] == "over limit");

@@ -25,7 +25,7 @@ TestOptions process_options(const std::string& workload, const std::string& bug 
 
 TEST_CASE("good processes pass, and bad ones fail") {
   const Trial good = run_trial(process_options("echo"));
-  INFO(summary(good));
+  INFO(format_summary(good));
   CHECK(good.results.passed());
   CHECK(good.results.stats.at("echo").ok > 50);
   CHECK(good.traffic.servers.sent == 0);
@@ -59,7 +59,7 @@ TEST_CASE("processes are paused, killed and started again") {
     options.nemesis_interval_s = 0.15;
     options.concurrency = "100n";  // a client of a dead node waits for longer than the test lasts
     const Results results = run_trial(options).results;
-    CAPTURE(fault, summary(results));
+    CAPTURE(fault, format_summary(results));
     CHECK(results.workload.verdict() == Verdict::valid);
     CHECK(results.stats.at("echo").ok > 10);
     if (std::string(fault) == "kill") CHECK(results.stats.at("echo").info > 0);

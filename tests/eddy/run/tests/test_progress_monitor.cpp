@@ -7,7 +7,7 @@ using namespace eddy;
 
 TEST_CASE("progress is shown while virtual time stands still, and names what takes the time") {
   const VirtualLoop loop;
-  Words shown;
+  Strings shown;
   ProgressMonitor monitor(loop, [&](const std::string& culprit) { shown.push_back(culprit); });
   monitor.on_delivery({"c1", "n0", {{"type", "txn"}}});
   monitor.on_delivery({"c2", "n1", {{"type", "read"}}});

@@ -71,17 +71,17 @@ TEST_CASE("similar findings are explained once, with their count") {
   const Results results = Recorded("broadcast", read_nothing(script)).check();
   REQUIRE(results.explanations.size() == 1);
   CHECK(results.explanations[0].count == 20);
-  const std::string text = summary(results);
+  const std::string text = format_summary(results);
   CHECK(text.starts_with(
       "verdict     INVALID\nwhy         lost (20 like this): c1 of n0 did not read "));
 }
 
-TEST_CASE("the summary of a valid test has the verdict and the figures") {
+TEST_CASE("the summary of a valid test has the verdict and the metrics") {
   Recorded test("broadcast", broadcast({}, 100, 1, 7).at_ms(900).read(0, {7}));
   test.options.rate = 2;
   const Results results = test.check();
   CHECK(results.passed());
-  CHECK(summary(results).starts_with("verdict     valid\noperations  2 (ok 2"));
+  CHECK(format_summary(results).starts_with("verdict     valid\noperations  2 (ok 2"));
 }
 
 TEST_CASE("a kind of operation that never succeeded is explained with its errors") {
@@ -115,7 +115,7 @@ TEST_CASE("what silenced a node comes before what was lost") {
   const Results results = test.check();
   CHECK(results.explanations[0].kind == "silenced");
   CHECK(results.explanations[1].kind == "lost");
-  CHECK(contains(why(results), "n1 replied to c9 too late."));
+  CHECK(contains(failure_summary(results), "n1 replied to c9 too late."));
   test.history = broadcast({}, 100, 1, 7).at_ms(900).read(0, {7}).history();
   CHECK(test.check().passed());
 }
@@ -123,13 +123,13 @@ TEST_CASE("what silenced a node comes before what was lost") {
 TEST_CASE("a valid test says if a reply matched no request") {
   Recorded test("broadcast", broadcast({}, 100, 1, 7).read(0, {7}).invoke(2, "read").info(2));
   test.history.back().error = {"net-timeout", "n2 replied to `read` without `in_reply_to`"};
-  CHECK(summary(test.check())
+  CHECK(format_summary(test.check())
             .starts_with("verdict     valid\nnote        n2 replied to `read` with"));
 }
 
 TEST_CASE("a valid test says if nothing was judged at its end") {
   const auto report = [](const std::string& workload, const Script& script) {
-    return summary(Recorded(workload, script).check());
+    return format_summary(Recorded(workload, script).check());
   };
   for (const auto& [workload, value] :
        {std::pair("g-counter", Json(1)), std::pair("g-set", Json::array({1}))}) {
@@ -159,7 +159,8 @@ TEST_CASE("a test is invalid if any part of its results is") {
     test.history =
         Script().invoke(0, "echo", 1).info(0).invoke(1, "echo", 2).ok(1, {{"echo", 2}}).history();
     test.history[1].error = {malformed_reply, "field 'echo' is missing", "{}"};
-    CHECK(contains(summary(test.check()), "received a malformed reply: field 'echo' is missing"));
+    CHECK(contains(format_summary(test.check()),
+                   "received a malformed reply: field 'echo' is missing"));
   }
   SECTION("nodes that never stop sending") {
     test.quiescent = false;
@@ -186,8 +187,8 @@ TEST_CASE("a test is invalid if any part of its results is") {
 }
 
 TEST_CASE("a history of unknown origin is judged, too") {
-  const Results results =
-      check_history(checker_of("broadcast"), read_nothing(broadcast({}, 1000, 1, 7)).history(), {});
+  const Results results = check_history(find_checker("broadcast"),
+                                        read_nothing(broadcast({}, 1000, 1, 7)).history(), {});
   CHECK(results.verdict == Verdict::invalid);
   CHECK(results.explanations[0].kind == "lost");
 }
@@ -198,10 +199,10 @@ TEST_CASE("notes say which options had no effect") {
   options.simulate = true;
   options.node_count = 1;
   options.faults = {"partition", "pause"};
-  REQUIRE(notes(options).size() == 1);
-  CHECK(contains(notes(options)[0], "--nemesis partition did nothing"));
+  REQUIRE(option_notes(options).size() == 1);
+  CHECK(contains(option_notes(options)[0], "--nemesis partition did nothing"));
   options.node_count = 2;
-  CHECK(notes(options).empty());
+  CHECK(option_notes(options).empty());
 }
 
 TEST_CASE("a user's workload may have a request that is always refused") {
@@ -265,7 +266,7 @@ TEST_CASE("a test is inconclusive only if faults explain the operations that fai
 
 TEST_CASE("a test without operations is valid, as in Maelstrom, but not a strict one") {
   Recorded test("echo");
-  CHECK(contains(summary(test.check()), "--strict would fail this test: no-operations"));
+  CHECK(contains(format_summary(test.check()), "--strict would fail this test: no-operations"));
   test.options.strict = true;
   CHECK(test.check().anomalies() == std::set<std::string>{"no-operations"});
 }

@@ -46,7 +46,7 @@ void check_passes(TestOptions options, std::uint64_t seed_count = seeds) {
   options.strict = true;
   for (options.seed = 1; options.seed <= seed_count; ++options.seed) {
     const Results results = run_trial(options).results;
-    INFO(command_line(options) << "\n" << summary(results));
+    INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.passed());
   }
 }
@@ -70,7 +70,7 @@ std::set<std::string> anomalies_after_kills(const std::string& workload,
   std::set<std::string> anomalies;
   for (options.seed = 1; options.seed <= 60; ++options.seed) {
     const Results results = run_trial(options).results;
-    INFO(command_line(options) << "\n" << summary(results));
+    INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.anomalies().count("convergence") == 0);
     if (!results.is_inconclusive()) anomalies.merge(results.anomalies());
   }
@@ -140,7 +140,7 @@ void check_efficiency(const TestOptions& options, double median_ms, double max_m
   const Results& results = trial.results;
   INFO(command_line(options));
   REQUIRE(results.passed());
-  const Json& latencies = results.workload.figures["stable-latencies"];
+  const Json& latencies = results.workload.metrics["stable-latencies"];
   CHECK(latencies["0.5"] < median_ms);
   CHECK(latencies["1"] < max_ms);
   CHECK(trial.traffic.messages_per_operation() <= messages_per_op);

@@ -57,7 +57,7 @@ ExploredRun run_schedule(const ExploredTest& test, const Schedule& schedule,
   ExploredRun run;
   try {
     const Trial trial =
-        run_trial(test.options, {.director = make_director(test, schedule, run, known)});
+        run_trial(test.options, {.driver = make_driver(test, schedule, run, known)});
     const Results& results = trial.results;
     if (schedule.empty()) run.notes = trial.node_notes;
     if (results.passed())
@@ -65,7 +65,7 @@ ExploredRun run_schedule(const ExploredTest& test, const Schedule& schedule,
     else if (results.is_inconclusive())
       run.end = ExploredRun::End::inconclusive;
     else
-      run.anomalies = joined(results.anomalies(), ", ");
+      run.anomalies = join(results.anomalies(), ", ");
     if (run.end != ExploredRun::End::failed && run.deviations.size() < schedule.size())
       throw std::invalid_argument("--schedule: the run has fewer choice points than " +
                                   to_string(schedule));

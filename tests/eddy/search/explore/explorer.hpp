@@ -28,16 +28,16 @@ struct ChoicePoint {
   std::vector<Deviation> offered;
 };
 
-/// What a director records of its run.
+/// What a driver records of its run.
 struct RunTrace {
-  Words deviations;                        ///< one sentence per deviation so far
+  Strings deviations;                      ///< one sentence per deviation so far
   std::vector<ChoicePoint> choice_points;  ///< those after the schedule's last deviation
   std::uint64_t events = 0;                ///< of nodes and services
 };
 
-/// Returns the director of one schedule: the run deviates only at the schedule's choice points. A
-/// run that reaches a `known` state ends with Pruned. The arguments must outlive the director.
-std::shared_ptr<Director> make_director(const ExploredTest& test, const Schedule& schedule,
+/// Returns the driver of one schedule: the run deviates only at the schedule's choice points. A
+/// run that reaches a `known` state ends with Pruned. The arguments must outlive the driver.
+std::shared_ptr<TestDriver> make_driver(const ExploredTest& test, const Schedule& schedule,
                                         RunTrace& trace, const StateHashes* known = nullptr);
 
 /// One schedule, run to its end or to a known state.
@@ -46,7 +46,7 @@ struct ExploredRun : RunTrace {
 
   End end = End::failed;
   std::string anomalies;  ///< if it failed
-  Words notes = {};       ///< about its nodes
+  Strings notes = {};     ///< about its nodes
 };
 
 /// Runs the schedule. Throws std::invalid_argument if the run has no such choice point or
@@ -79,7 +79,7 @@ struct Exploration {
   std::uint64_t schedules = 0;      ///< how many have run
   std::uint64_t events = 0;
   std::optional<Failure> failure;  ///< the first with the fewest deviations
-  Words notes;                     ///< about the nodes, from the regular schedule
+  Strings notes;                   ///< about the nodes, from the regular schedule
   bool interrupted = false;
 };
 

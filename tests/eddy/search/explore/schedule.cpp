@@ -56,7 +56,7 @@ Choice parse_choice(const std::string& text) {
 /// Returns the workload's script generator, or else one that draws from its usual load and takes
 /// its final operation for the read.
 ScriptGenerator make_script_generator(const TestOptions& options, Random& final_random) {
-  const WorkloadKind& kind = workload_kind(options.workload);
+  const WorkloadSpec& kind = find_workload(options.workload);
   if (kind.script_generator) return kind.script_generator;
   const Workload workload = kind.make(workload_options(options));
   const auto step = workload.next_final ? workload.next_final(0, final_random) : std::nullopt;
@@ -82,10 +82,10 @@ bool has_form_of(const Json& value, const Json& example) {
 
 /// Rejects unknown operations and malformed values, for which the node would otherwise be blamed.
 void check_script(const TestOptions& options, const ClientScript& script) {
-  const WorkloadKind& kind = workload_kind(options.workload);
+  const WorkloadSpec& kind = find_workload(options.workload);
   ClientScript examples = example_script(options);
   if (kind.make(workload_options(options)).crash_interval) examples.push_back({0, {"crash"}});
-  Words names;
+  Strings names;
   for (const ScriptedOperation& example : examples) names.push_back(example.invocation.f);
   for (const auto& [thread, invocation, wait] : script) {
     const std::string& f = invocation.f;
@@ -99,7 +99,7 @@ void check_script(const TestOptions& options, const ClientScript& script) {
     if (kind.has_integer_values && !example.is_null()) fits = is_int64(value);
     require(fits,
             fmt::format("--script: {} needs {}", f,
-                        example.is_null() ? "no value" : "a value like " + json_text(example)));
+                        example.is_null() ? "no value" : "a value like " + dump_json(example)));
   }
 }
 
@@ -122,7 +122,7 @@ ScriptedOperation parse_operation(const TestOptions& options, const ClientScript
   words >> target >> operation.invocation.f;
   std::getline(words, value);
 
-  const Words nodes = node_ids(options);
+  const Strings nodes = node_ids(options);
   const std::size_t slash = target.find('/');
   const auto node =
       static_cast<std::size_t>(std::ranges::find(nodes, target.substr(0, slash)) - nodes.begin());
@@ -137,7 +137,7 @@ ScriptedOperation parse_operation(const TestOptions& options, const ClientScript
           fmt::format("--script: {} has no client; use a higher --concurrency", target));
 
   try {
-    if (!trimmed(value).empty()) operation.invocation.value = parse_exactly(trimmed(value));
+    if (!trim(value).empty()) operation.invocation.value = parse_json(trim(value));
   } catch (const std::exception&) {
     throw std::invalid_argument(fmt::format("--script: the value in '{}' is not JSON", text));
   }
@@ -148,7 +148,7 @@ ClientScript parse_operations(const TestOptions& options, const std::string& tex
   ClientScript script;
   Time wait{0};
   for (const std::string& line : split(text, ';')) {
-    if (trimmed(line).empty()) continue;
+    if (trim(line).empty()) continue;
     std::istringstream words(line);
     std::string word;
     std::int64_t ms = 0;
@@ -156,11 +156,11 @@ ClientScript parse_operations(const TestOptions& options, const std::string& tex
       wait += std::chrono::milliseconds(ms);
       continue;
     }
-    script.push_back(parse_operation(options, script, trimmed(line)));
+    script.push_back(parse_operation(options, script, trim(line)));
     script.back().wait = std::exchange(wait, Time(0));
   }
   require(!script.empty(), "--script: the script has no operations");
-  if (!workload_kind(options.workload).checker.is_custom) check_script(options, script);
+  if (!find_workload(options.workload).checker.is_custom) check_script(options, script);
   return script;
 }
 
@@ -170,15 +170,15 @@ std::string to_string(Deviation deviation) {
   return text_of(deviation).name;
 }
 
-Words explorable_faults() {
-  Words faults = fault_names();
+Strings explorable_faults() {
+  Strings faults = fault_names();
   std::erase_if(faults, [](const std::string& fault) {
     return std::ranges::count(texts, fault, &DeviationText::fault) == 0;
   });
   return faults;
 }
 
-std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Words& faults) {
+std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Strings& faults) {
   std::erase_if(deviations, [&](Deviation deviation) {
     const std::string fault = text_of(deviation).fault;
     return !fault.empty() && !contains(faults, fault);
@@ -195,10 +195,10 @@ std::string describe(Deviation deviation, const std::string& event, const std::s
 }
 
 std::string to_string(const Schedule& schedule) {
-  Words choices;
+  Strings choices;
   for (const auto& [point, deviation] : schedule)
     choices.push_back(fmt::format("{}:{}", point, to_string(deviation)));
-  return schedule.empty() ? "regular" : joined(choices, ",");
+  return schedule.empty() ? "regular" : join(choices, ",");
 }
 
 Schedule parse_schedule(const std::string& text) {
@@ -217,7 +217,7 @@ ClientScript generate_script(const TestOptions& options, std::size_t count) {
   const auto threads = static_cast<std::size_t>(worker_count(options));
   Random random(options.seed);
   const ScriptGenerator generate = make_script_generator(options, random);
-  const bool ends_with_read = workload_kind(options.workload).script_ends_with_read;
+  const bool ends_with_read = find_workload(options.workload).script_ends_with_read;
   ClientScript script;
   for (std::size_t i = 0; i < count; ++i) {
     const bool writes = i < 2 || (!(ends_with_read && i + 1 == count) && random.chance(0.5));
@@ -247,7 +247,7 @@ ClientScript parse_script(const TestOptions& options, const std::string& text) {
   } catch (const std::invalid_argument& error) {
     throw std::invalid_argument(
         fmt::format("{}\nAn example for {}: --script {}", error.what(), workload_name(options),
-                    shell_word(to_string(options, example_script(options)))));
+                    shell_quote(to_string(options, example_script(options)))));
   }
 }
 
@@ -263,7 +263,7 @@ std::string to_string(const TestOptions& options, const ClientScript& script) {
     if (client != default_client(options, earlier, node)) text += fmt::format("/{}", client);
     earlier.push_back({thread, invocation});
     text += ' ' + invocation.f;
-    if (!invocation.value.is_null()) text += ' ' + json_text(invocation.value);
+    if (!invocation.value.is_null()) text += ' ' + dump_json(invocation.value);
   }
   return text;
 }

@@ -47,7 +47,7 @@ TEST_CASE("a minority crashes for good, and its clients move to the survivors") 
     std::set<std::size_t> counts;
     for (options.seed = 1; options.seed <= 8; ++options.seed) {
       const Trial trial = run_trial(options);
-      INFO(command_line(options) << "\n" << summary(trial.results));
+      INFO(command_line(options) << "\n" << format_summary(trial.results));
       CHECK((trial.results.passed() || trial.results.is_inconclusive()));
       std::set<std::string> crashed;
       for (const Op& op : trial.history) {
@@ -69,7 +69,7 @@ TEST_CASE("nodes that keep their data in memory pass as declared, but are not du
     REQUIRE(find_loss(options));
     options.crash_tolerance.reset();
     const Results results = run_trial(options).results;
-    INFO(command_line(options) << "\n" << summary(results));
+    INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.passed());
     CHECK(results.other_checks.contains("crash-tolerance"));
   }
@@ -80,7 +80,7 @@ TEST_CASE("a loss by a crash shrinks to a few operations") {
   options.faults = {"crash-stop", "duplicate"};
   REQUIRE(find_loss(options));
   const TestOptions smallest = shrink(run_trial(options), [](const std::string&) {});
-  CHECK(smallest.faults == Words{"crash-stop"});
+  CHECK(smallest.faults == Strings{"crash-stop"});
   CHECK(smallest.operations.value().size() <= 2);
 }
 

@@ -58,7 +58,7 @@ std::set<std::string> links_used(const std::string& schedule_text) {
   std::set<std::string> links;
   Hooks hooks;
   RunTrace trace;
-  hooks.director = make_director(test, schedule, trace);
+  hooks.driver = make_driver(test, schedule, trace);
   hooks.on_network_event = [&](const NetworkEvent& event) {
     const auto& [src, dest, body, id] = event.message;
     if (event.kind == NetworkEvent::Kind::received && event.time < 1s && src[0] == 'n' &&

@@ -46,7 +46,7 @@ Shrunk shrunk(const TestOptions& options) {
   result.test = shrink(before, [](const std::string&) {});
   result.trial = run_trial(result.test);
   result.operations = executed_operations(result.trial).size();
-  INFO(summary(result.trial.results));
+  INFO(format_summary(result.trial.results));
   CHECK(result.trial.results.fails_like(before.results));
   return result;
 }
@@ -120,7 +120,7 @@ TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too")
   options.node_count = 5;
   CHECK(shrunk(options).test.node_count == 1);
   const Shrunk failed = shrunk(failing("echo", "unknown-destination"));
-  CHECK(contains(summary(failed.trial.results), "there is no 'n99'"));
+  CHECK(contains(format_summary(failed.trial.results), "there is no 'n99'"));
   CHECK(failed.operations == 1);
 }
 
@@ -184,7 +184,7 @@ TEST_CASE("a timeline has operations and messages in the order of time") {
   Hooks hooks;
   hooks.on_network_event = [&](const NetworkEvent& event) { messages.observe(event); };
   const Trial trial = run_trial(options, hooks);
-  const Timeline all = timeline(trial, messages);
+  const Timeline all = build_timeline(trial, messages);
   const std::vector<std::string>& lines = all.lines;
   CHECK(std::is_sorted(lines.begin(), lines.end(), [](const auto& a, const auto& b) {
     return std::stod(a) < std::stod(b);  // each begins with its time

@@ -51,7 +51,7 @@ TEST_CASE("a node without bugs passes every workload") {
     options.consistency_models = {"serializable"};
     options.strict = true;
     const Results results = run_trial(options).results;
-    INFO(workload << ": " << summary(results));
+    INFO(workload << ": " << format_summary(results));
     CHECK(results.passed());
     CHECK(sum_of(results.stats).count() > 400);
   }
@@ -71,7 +71,7 @@ TEST_CASE("each bug is found and named") {
         Bug{"txn-list-append", "lost-append", "G-single-item"},
         Bug{"g-set", "dropped-value", "lost"}, Bug{"pn-counter", "lost-update", "final-read"}}) {
     const Results results = run_trial(broken(workload, bug)).results;
-    INFO(workload << ", " << bug << ": " << summary(results));
+    INFO(workload << ", " << bug << ": " << format_summary(results));
     CHECK(results.anomalies().count(anomaly) == 1);
   }
 }
@@ -86,7 +86,7 @@ TEST_CASE("some bugs are found by strict tests only") {
     CHECK(run_trial(options).results.passed());
     options.strict = true;
     const Results results = run_trial(options).results;
-    INFO(workload << ", " << bug << ": " << summary(results));
+    INFO(workload << ", " << bug << ": " << format_summary(results));
     CHECK(results.anomalies().count(anomaly) == 1);
   }
 }
@@ -126,7 +126,7 @@ TEST_CASE("each fault but crash-stop ends before the test does") {
     options.nemesis_interval_s = 1;
     options.faults = {fault};
     const Trial trial = run_trial(options);
-    INFO(fault << ": " << summary(trial.results));
+    INFO(fault << ": " << format_summary(trial.results));
     CHECK(trial.results.passed());
     std::string last_fault;
     for (const Op& op : trial.history)
@@ -208,7 +208,7 @@ TEST_CASE("a module whose state belongs to the process runs as processes, and a 
   CHECK_FALSE(is_traced(options));
   options.bin = STATE_PROBES "/RAND";
   CHECK(is_traced(options));
-  CHECK(contains(notes(options).at(0), "uses `rand`"));
+  CHECK(contains(option_notes(options).at(0), "uses `rand`"));
 }
 
 TEST_CASE("nodes that differ in the end are a failure") {
@@ -217,7 +217,7 @@ TEST_CASE("nodes that differ in the end are a failure") {
     options.consistency_models = {"read-uncommitted"};
     options.node_count = 2;  // these know nothing of each other
     const Results results = run_trial(options).results;
-    INFO(workload << ": " << summary(results));
+    INFO(workload << ": " << format_summary(results));
     CHECK(results.anomalies().count("convergence") == 1);
   }
 }

@@ -63,7 +63,7 @@ constexpr Operation client_operations[] = {
      R"({"type":"cas_ok"})", "[3,[4,2]]", OpType::fail, OpType::info}};
 
 Client client_of(const Operation& operation) {
-  return workload_kind(operation.workload).make({.nodes = {"n0"}, .concurrency = 2}).client;
+  return find_workload(operation.workload).make({.nodes = {"n0"}, .concurrency = 2}).client;
 }
 
 Completion end_of(const Operation& operation, FakePort& port) {
@@ -182,7 +182,7 @@ TEST_CASE("each field of a reply accepts only values of its shape") {
       FakePort port;
       port.reply({{"type", row.type}, {row.field, Json::parse(value)}});
       port.reply({{"type", "commit_offsets_ok"}});  // follows a poll
-      const Client client = workload_kind(row.workload).make({{"n0"}}).client;
+      const Client client = find_workload(row.workload).make({{"n0"}}).client;
       return run(client, port, row.invocation).type == OpType::ok;
     };
     CAPTURE(row.workload, row.field);

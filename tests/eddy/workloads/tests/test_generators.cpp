@@ -21,7 +21,7 @@ const WorkloadOptions three_nodes = {.nodes = {"n0", "n1", "n2"}, .concurrency =
 std::vector<Invocation> draw(const std::string& workload, std::uint64_t seed = 1,
                              const WorkloadOptions& options = three_nodes) {
   Random random(seed);
-  const auto generator = workload_kind(workload).make(options);
+  const auto generator = find_workload(workload).make(options);
   std::vector<Invocation> invocations;
   for (int i = 0; i < draws; ++i) invocations.push_back(generator.next(0, random));
   return invocations;
@@ -68,7 +68,7 @@ TEST_CASE("a seed always draws the same operations") {
 }
 
 TEST_CASE("an unknown workload is refused") {
-  CHECK_THROWS_AS(workload_kind("bank").make(three_nodes), std::invalid_argument);
+  CHECK_THROWS_AS(find_workload("bank").make(three_nodes), std::invalid_argument);
 }
 
 TEST_CASE("echo sends 128 different payloads") {
@@ -98,7 +98,7 @@ TEST_CASE("broadcast, sets and counters end with one read per thread") {
   for (const std::string name : {"broadcast", "g-counter", "pn-counter", "g-set"}) {
     CAPTURE(name);
     Random random(1);
-    const auto workload = workload_kind(name).make(three_nodes);
+    const auto workload = find_workload(name).make(three_nodes);
     CHECK(workload.next_final != nullptr);
     for (const int thread : {1, 0}) {
       const auto step = workload.next_final(thread, random);
@@ -112,7 +112,7 @@ TEST_CASE("broadcast, sets and counters end with one read per thread") {
 
 TEST_CASE("in lin-kv the first threads of a group read, and the others write") {
   const WorkloadOptions two_groups = {.nodes = {"n0", "n1", "n2"}, .concurrency = 12};
-  const auto workload = workload_kind("lin-kv").make(two_groups);
+  const auto workload = find_workload("lin-kv").make(two_groups);
   Random random(11);
   int writes = 0;
   for (int i = 0; i < draws; ++i) {
@@ -124,12 +124,12 @@ TEST_CASE("in lin-kv the first threads of a group read, and the others write") {
     CHECK(workload.next(6, random).value[0] == 1);  // the second group has its own key
   }
   CHECK(is_about(writes, 1.0 / 3));
-  CHECK_THROWS_AS(workload_kind("lin-kv").make({.nodes = two_groups.nodes, .concurrency = 5}),
+  CHECK_THROWS_AS(find_workload("lin-kv").make({.nodes = two_groups.nodes, .concurrency = 5}),
                   std::invalid_argument);
 }
 
 TEST_CASE("lin-kv moves on to a new key after many lost operations") {
-  const auto workload = workload_kind("lin-kv").make({.nodes = {"n0", "n1"}, .concurrency = 4});
+  const auto workload = find_workload("lin-kv").make({.nodes = {"n0", "n1"}, .concurrency = 4});
   Random random(1);
   const auto key = [&] { return workload.next(0, random).value[0].get<int>(); };
   Op lost;
@@ -209,12 +209,12 @@ TEST_CASE("clients are reused where Maelstrom's are") {
   const std::set<std::string> reusing = {"unique-ids", "txn-rw-register", "txn-list-append",
                                          "lin-kv"};
   for (const std::string& name : workload_names())
-    CHECK(workload_kind(name).make(three_nodes).reusable_clients == (reusing.count(name) != 0));
+    CHECK(find_workload(name).make(three_nodes).reusable_clients == (reusing.count(name) != 0));
 }
 
 TEST_CASE("lin-kv clients wait for ten latencies, but at least a second") {
   WorkloadOptions options = three_nodes;
-  CHECK(workload_kind("lin-kv").make(options).reply_timeout == from_ms(1000));
+  CHECK(find_workload("lin-kv").make(options).reply_timeout == from_ms(1000));
   options.latency = from_ms(300);
-  CHECK(workload_kind("lin-kv").make(options).reply_timeout == from_ms(3000));
+  CHECK(find_workload("lin-kv").make(options).reply_timeout == from_ms(3000));
 }

@@ -23,7 +23,7 @@ Op kafka_op(const std::string& f, const char* value, std::int64_t process = 0) {
 }
 
 Workload make_kafka() {
-  return workload_kind("kafka").make({.nodes = {"n0"}, .concurrency = 3});
+  return find_workload("kafka").make({.nodes = {"n0"}, .concurrency = 3});
 }
 
 std::vector<Invocation> draw_kafka(const Workload& workload) {

@@ -13,7 +13,7 @@ namespace {
 /// Draws operations one at a time, and reports each to the workload with this outcome.
 struct StrictLoad {
   explicit StrictLoad(const std::string& name, bool strict = true)
-      : workload(workload_kind(name).make({.nodes = {"n0"}, .concurrency = 2, .strict = strict})) {}
+      : workload(find_workload(name).make({.nodes = {"n0"}, .concurrency = 2, .strict = strict})) {}
 
   /// A lin-kv read that succeeds returns the last value written.
   Invocation run(OpType outcome) {

@@ -13,7 +13,7 @@ bool sets_up(FakePort& port, const std::string& topology, int node_count) {
   options.topology = topology;
   for (int i = 0; i < node_count; ++i) options.nodes.push_back("n" + std::to_string(i));
   std::vector<bool> results;
-  set_up(port, workload_kind("broadcast").make(options).set_up,
+  set_up(port, find_workload("broadcast").make(options).set_up,
          [&](const auto& error) { results.push_back(!error); });
   REQUIRE(results.size() == 1);
   return results[0];
@@ -60,7 +60,7 @@ TEST_CASE("neighbours are in Maelstrom's order") {
 }
 
 TEST_CASE("an unknown topology is refused") {
-  CHECK_THROWS_AS(workload_kind("broadcast").make({.nodes = {"n0"}, .topology = "ring"}),
+  CHECK_THROWS_AS(find_workload("broadcast").make({.nodes = {"n0"}, .topology = "ring"}),
                   std::invalid_argument);
 }
 

@@ -19,12 +19,12 @@ namespace {
 constexpr std::uint64_t max_events = 100'000;
 
 /// Mixes another number into a hash.
-std::uint64_t mixed(std::uint64_t hash, std::uint64_t number) {
+std::uint64_t hash_combine(std::uint64_t hash, std::uint64_t number) {
   return Random(hash * 0x9e3779b97f4a7c15ULL + number).next();
 }
 
-std::uint64_t mixed(std::uint64_t hash, Time time) {
-  return mixed(hash, static_cast<std::uint64_t>(time.count()));
+std::uint64_t hash_combine(std::uint64_t hash, Time time) {
+  return hash_combine(hash, static_cast<std::uint64_t>(time.count()));
 }
 
 constexpr std::hash<std::string> hash_of;
@@ -44,13 +44,13 @@ class StateHasher {
     if (event.kind == NetworkEvent::Kind::lost) return;
     const std::uint64_t hash = sent ? sent.mapped() : hash_of(to_line(event.message));
     std::uint64_t& member = members_[event.message.dest];
-    member = mixed(mixed(member, hash), event.time);
+    member = hash_combine(hash_combine(member, hash), event.time);
   }
 
   /// Records an event other than a message.
   void add(const std::string& member, const std::string& what, Time time) {
     std::uint64_t& hash = members_[member];
-    hash = mixed(mixed(hash, hash_of(what)), time);
+    hash = hash_combine(hash_combine(hash, hash_of(what)), time);
   }
 
   /// Records that the receiver has accepted a message. It handles them in this order.
@@ -63,13 +63,14 @@ class StateHasher {
 
   StateHash state() const {
     StateHash state = 0;
-    for (const auto& [member, past] : members_) state = mixed(mixed(state, hash_of(member)), past);
+    for (const auto& [member, past] : members_)
+      state = hash_combine(hash_combine(state, hash_of(member)), past);
     for (const auto& [receiver, messages] : in_flight_) {
       if (messages.empty()) continue;
-      state = mixed(state, hash_of(receiver));
-      for (const auto& [id, message] : messages) state = mixed(state, message);
+      state = hash_combine(state, hash_of(receiver));
+      for (const auto& [id, message] : messages) state = hash_combine(state, message);
     }
-    for (const std::string& receiver : taken_) state = mixed(state, hash_of(receiver));
+    for (const std::string& receiver : taken_) state = hash_combine(state, hash_of(receiver));
     return state;
   }
 
@@ -77,13 +78,13 @@ class StateHasher {
   std::map<std::string, std::uint64_t> members_;  ///< hashes of what happened to them
   /// Hashes of the messages in flight, by receiver and message id.
   std::map<std::string, std::map<std::uint64_t, std::uint64_t>> in_flight_;
-  std::vector<std::string> taken_;  ///< receivers
+  Strings taken_;  ///< receivers
 };
 
-class ScheduledDirector : public Director {
+class ScheduleDriver : public TestDriver {
  public:
-  ScheduledDirector(const ExploredTest& test, const Schedule& schedule, RunTrace& trace,
-                    const StateHashes* known)
+  ScheduleDriver(const ExploredTest& test, const Schedule& schedule, RunTrace& trace,
+                 const StateHashes* known)
       : test_(test), schedule_(schedule), trace_(trace), known_(known) {}
 
   void begin(const TestContext& context, Cluster& cluster, Workers& workers,
@@ -138,11 +139,11 @@ class ScheduledDirector : public Director {
     const Choice& choice = schedule_[made];
     if (choice.point != number) return std::nullopt;
     if (!contains(offered, choice.deviation)) {
-      Words names;
+      Strings names;
       for (const Deviation deviation : offered) names.push_back(to_string(deviation));
       throw std::invalid_argument(
           fmt::format("--schedule: before {}, '{}' is not possible; choose from {}", event,
-                      to_string(choice.deviation), joined(names, ", ")));
+                      to_string(choice.deviation), join(names, ", ")));
     }
     trace_.deviations.push_back(
         describe(choice.deviation, event, node, test_.long_fault, sees_timers_));
@@ -150,13 +151,14 @@ class ScheduledDirector : public Director {
   }
 
   StateHash state() const {
-    StateHash state = mixed(hasher_.state(), context_->loop.now());
-    state = mixed(mixed(mixed(state, begun_), ended_), waits_for_timer_);
-    state = mixed(state, next_operation_.value_or(Time(-1)));
-    for (const Held& held : held_) state = mixed(mixed(state, held.hash), held.until_timer);
-    for (const std::string& node : timer_first_) state = mixed(state, hash_of(node));
+    StateHash state = hash_combine(hasher_.state(), context_->loop.now());
+    state = hash_combine(hash_combine(hash_combine(state, begun_), ended_), waits_for_timer_);
+    state = hash_combine(state, next_operation_.value_or(Time(-1)));
+    for (const Held& held : held_)
+      state = hash_combine(hash_combine(state, held.hash), held.until_timer);
+    for (const std::string& node : timer_first_) state = hash_combine(state, hash_of(node));
     for (const auto& [number, fault] : faults_)
-      state = mixed(mixed(state, hash_of(fault.what)), fault.ends);
+      state = hash_combine(hash_combine(state, hash_of(fault.what)), fault.ends);
     return state;
   }
 
@@ -177,7 +179,7 @@ class ScheduledDirector : public Director {
     }
   }
 
-  Time handover(const Message& message, bool) override {
+  Time processing_delay(const Message& message, bool) override {
     hasher_.taken(message.dest);
     return Time(0);
   }
@@ -448,9 +450,9 @@ class ScheduledDirector : public Director {
 
 }  // namespace
 
-std::shared_ptr<Director> make_director(const ExploredTest& test, const Schedule& schedule,
+std::shared_ptr<TestDriver> make_driver(const ExploredTest& test, const Schedule& schedule,
                                         RunTrace& trace, const StateHashes* known) {
-  return std::make_shared<ScheduledDirector>(test, schedule, trace, known);
+  return std::make_shared<ScheduleDriver>(test, schedule, trace, known);
 }
 
 }  // namespace eddy

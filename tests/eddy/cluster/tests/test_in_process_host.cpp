@@ -2,7 +2,7 @@
 #include <cmath>
 
 #include "tests/catch.hpp"
-#include "tests/eddy/cluster/simulated_host.hpp"
+#include "tests/eddy/cluster/in_process_host.hpp"
 
 namespace eddy {
 namespace {
@@ -41,7 +41,7 @@ struct OneHost {
   VirtualLoop loop;
   Sent sent;
   std::function<void()> on_sent;
-  SimulatedHost host;
+  InProcessHost host;
 };
 
 TEST_CASE("a simulated node replies at once, and its timers run in virtual time") {
@@ -56,7 +56,7 @@ TEST_CASE("an application that cannot be installed is a failure with the reason"
   const auto make = [](glomers::Node&) -> std::shared_ptr<void> {
     throw std::runtime_error("no such file");
   };
-  SimulatedHost host(loop, glomers::Random(1), make, "n0", {}, [](const Message&) {});
+  InProcessHost host(loop, glomers::Random(1), make, "n0", {}, [](const Message&) {});
   CHECK_THROWS_WITH(host.start(),
                     "node n0 did not start: no such file\n  it wrote nothing to stderr");
 }
@@ -124,7 +124,7 @@ TEST_CASE("a restart changes the wall clock by up to ten seconds") {
     return std::shared_ptr<void>();
   };
   VirtualLoop loop;
-  SimulatedHost host(loop, glomers::Random(1), note_clock, "n0", {}, [](const Message&) {});
+  InProcessHost host(loop, glomers::Random(1), note_clock, "n0", {}, [](const Message&) {});
   for (int start = 0; start < 20; ++start) {
     host.start();
     const glomers::Json body = {

@@ -1,4 +1,4 @@
-#include "tests/eddy/cluster/choices.hpp"
+#include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
 
@@ -16,12 +16,13 @@ Time log_uniform(Time low, Time high, Random& random) {
   return random.between(from, std::min(2 * from, high));
 }
 
-Holdback RandomChoices::holdback(const LinkFaults& faults) {
+Holdback RandomScheduler::holdback(const LinkFaults& faults) {
   if (faults.hold == 0 || !random_.chance(faults.hold)) return {};
   return {log_uniform(32ms, 4s, random_), random_.chance(0.5)};
 }
 
-Time RandomChoices::latency(const LinkFaults& faults, const Message& message, bool between_nodes) {
+Time RandomScheduler::latency(const LinkFaults& faults, const Message& message,
+                              bool between_nodes) {
   const std::string& from = message.src;
   const std::string& to = message.dest;
   Time latency = latency_.draw(random_);

@@ -13,12 +13,12 @@ namespace eddy {
 
 /// Runs a node as an object in this process. Its handlers take no virtual time. A violated
 /// invariant is thrown as NodeFailure.
-class SimulatedHost : public NodeHost {
+class InProcessHost : public NodeHost {
  public:
-  /// `lateness` delays its timers, as on a busy machine. `choices` may be null.
-  SimulatedHost(EventLoop& loop, Random random, glomers::Install install, const std::string& id,
+  /// `lateness` delays its timers, as on a busy machine. `scheduler` may be null.
+  InProcessHost(EventLoop& loop, Random random, glomers::Install install, const std::string& id,
                 const NodeLog::Options& log, OnMessage on_message, Latency lateness = {},
-                std::shared_ptr<Choices> choices = nullptr);
+                std::shared_ptr<Scheduler> scheduler = nullptr);
 
   void start() override;
   void kill() override;
@@ -42,7 +42,7 @@ class SimulatedHost : public NodeHost {
   NodeLog log_;
   OnMessage on_message_;
   Latency lateness_;
-  std::shared_ptr<Choices> choices_;
+  std::shared_ptr<Scheduler> scheduler_;
 
   std::unique_ptr<glomers::Node> node_;  ///< null: dead
   bool has_started_ = false;             ///< at least once

@@ -1,4 +1,4 @@
-#include "tests/eddy/cluster/simulated_host.hpp"
+#include "tests/eddy/cluster/in_process_host.hpp"
 
 #include <fmt/format.h>
 
@@ -9,10 +9,10 @@
 
 namespace eddy {
 
-SimulatedHost::SimulatedHost(EventLoop& loop, Random random, glomers::Install install,
+InProcessHost::InProcessHost(EventLoop& loop, Random random, glomers::Install install,
                              const std::string& id, const NodeLog::Options& log,
                              OnMessage on_message, Latency lateness,
-                             std::shared_ptr<Choices> choices)
+                             std::shared_ptr<Scheduler> scheduler)
     : loop_(loop),
       random_(random),
       install_(std::move(install)),
@@ -20,9 +20,9 @@ SimulatedHost::SimulatedHost(EventLoop& loop, Random random, glomers::Install in
       log_(id, log),
       on_message_(std::move(on_message)),
       lateness_(lateness),
-      choices_(std::move(choices)) {}
+      scheduler_(std::move(scheduler)) {}
 
-void SimulatedHost::start() {
+void InProcessHost::start() {
   const Time step = has_started_ ? random_.between(-max_wall_clock_step, max_wall_clock_step) : 0s;
   has_started_ = true;
   node_ = std::make_unique<glomers::Node>(glomers::Node::Options{
@@ -38,20 +38,20 @@ void SimulatedHost::start() {
   last_step_ = clock_.to_local(loop_.now());
 }
 
-void SimulatedHost::kill() {
+void InProcessHost::kill() {
   node_.reset();
   waiting_.clear();
   paused_ = false;
   set_alarm();
 }
 
-void SimulatedHost::pause() {
+void InProcessHost::pause() {
   if (!node_) return;
   paused_ = true;
   set_alarm();
 }
 
-void SimulatedHost::resume() {
+void InProcessHost::resume() {
   if (!paused_) return;
   paused_ = false;
   // Like a real process, the node cannot tell when a message arrived during the pause.
@@ -60,29 +60,29 @@ void SimulatedHost::resume() {
   set_alarm();
 }
 
-void SimulatedHost::set_clock_rate(double rate) {
+void InProcessHost::set_clock_rate(double rate) {
   clock_.set_rate(rate, loop_.now());
   set_alarm();
 }
 
-void SimulatedHost::deliver(const Message& message) {
+void InProcessHost::deliver(const Message& message) {
   if (!node_) return;
   if (paused_) return waiting_.push_back(message);
   handle(message, step_time());
 }
 
-void SimulatedHost::handle(const Message& message, Time received) {
+void InProcessHost::handle(const Message& message, Time received) {
   if (type_of(message.body).empty())  // a real node's parser would reject it
-    return log_.write(fmt::format("{}: ignored input: {}\n", id_, json_text(message)));
+    return log_.write(fmt::format("{}: ignored input: {}\n", id_, dump_json(message)));
   run_step([&] { node_->deliver(message, step_time(), received); });
 }
 
 /// Returns the time to pass to the node. It is monotonic even if rounding sets the clock back.
-Time SimulatedHost::step_time() const {
+Time InProcessHost::step_time() const {
   return std::max(last_step_, clock_.to_local(loop_.now()));
 }
 
-void SimulatedHost::run_step(const std::function<void()>& step) {
+void InProcessHost::run_step(const std::function<void()>& step) {
   try {
     step();
   } catch (const glomers::InvariantError& error) {
@@ -95,7 +95,7 @@ void SimulatedHost::run_step(const std::function<void()>& step) {
   set_alarm();
 }
 
-void SimulatedHost::set_alarm() {
+void InProcessHost::set_alarm() {
   loop_.cancel(alarm_);
   if (!node_ || paused_) return;
   const auto due = node_->next_due();
@@ -105,10 +105,10 @@ void SimulatedHost::set_alarm() {
   alarm_ = loop_.at(clock_.to_global(*due) + late, [this, due = *due] { run_timers(due); });
 }
 
-void SimulatedHost::run_timers(Time due) {
-  if (choices_ && !choices_->before_timers(id_)) return;
+void InProcessHost::run_timers(Time due) {
+  if (scheduler_ && !scheduler_->before_timers(id_)) return;
   run_step([&] { node_->advance(std::max(due, step_time())); });
-  if (choices_) choices_->after_timers(id_);
+  if (scheduler_) scheduler_->after_timers(id_);
 }
 
 }  // namespace eddy

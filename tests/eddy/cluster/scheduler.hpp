@@ -83,8 +83,8 @@ struct LinkFaults {
 };
 
 /// Makes the nondeterministic decisions of a run: what happens to each message, and what happens
-/// between two steps of a node. RandomChoices draws them; the explorer enumerates them.
-class Choices {
+/// between two steps of a node. RandomScheduler draws them; the explorer enumerates them.
+class Scheduler {
  public:
   /// What happens to a message that its receiver is ready to handle.
   enum class Action {
@@ -94,7 +94,7 @@ class Choices {
     hold  ///< until Network::release()
   };
 
-  virtual ~Choices() = default;
+  virtual ~Scheduler() = default;
 
   // Called for each message that is sent, except for those from and to clients.
   virtual bool is_lost(const LinkFaults& faults, bool between_nodes) = 0;
@@ -105,7 +105,7 @@ class Choices {
   virtual Holdback holdback(const LinkFaults&) { return {}; }
 
   /// Returns how long the receiver takes to accept the message. `sleeps` is true if it was idle.
-  virtual Time handover(const Message& message, bool sleeps) = 0;
+  virtual Time processing_delay(const Message& message, bool sleeps) = 0;
 
   virtual Action before_delivery(const Message&, bool /*involves_client*/) {
     return Action::deliver;
@@ -117,10 +117,13 @@ class Choices {
   virtual void after_timers(const std::string& /*node*/) {}
 };
 
-class RandomChoices : public Choices {
+class RandomScheduler : public Scheduler {
  public:
-  RandomChoices(Random random, Latency latency, Time max_handover, Latency lateness)
-      : random_(random), latency_(latency), max_handover_(max_handover), lateness_(lateness) {}
+  RandomScheduler(Random random, Latency latency, Time max_processing_delay, Latency lateness)
+      : random_(random),
+        latency_(latency),
+        max_processing_delay_(max_processing_delay),
+        lateness_(lateness) {}
 
   void set_latency(Latency latency) { latency_ = latency; }
 
@@ -130,15 +133,15 @@ class RandomChoices : public Choices {
   bool is_duplicated(const LinkFaults& faults) override { return random_.chance(faults.duplicate); }
   Time latency(const LinkFaults& faults, const Message& message, bool between_nodes) override;
   Holdback holdback(const LinkFaults& faults) override;
-  Time handover(const Message&, bool sleeps) override {
-    const Time needed = random_.between(Time(0), max_handover_);
+  Time processing_delay(const Message&, bool sleeps) override {
+    const Time needed = random_.between(Time(0), max_processing_delay_);
     return needed + (sleeps ? lateness_.draw(random_) : Time(0));
   }
 
  private:
   Random random_;
   Latency latency_;
-  Time max_handover_;
+  Time max_processing_delay_;
   Latency lateness_;
 };
 
