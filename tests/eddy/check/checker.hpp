@@ -83,7 +83,8 @@ History history_of_survivors(History history);
 
 /// Checks what is left after crashes. Maelstrom's checkers cannot do this, because they do not
 /// compare the final reads of different nodes. Runs `check_final_reads`, and requires each node
-/// that received final operations to complete one. These start at the index `first_final`.
+/// that received final operations to complete one. The final operations start at the index
+/// `first_final`.
 CheckResult check_crash_tolerance(const Checker& checker, const History& history,
                                   std::int64_t first_final);
 

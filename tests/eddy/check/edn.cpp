@@ -1,4 +1,4 @@
-// Reads the files of Maelstrom. Declared in history.hpp.
+// Parses Maelstrom's EDN files. Declared in history.hpp.
 
 #include <algorithm>
 #include <cctype>

@@ -122,7 +122,7 @@ Sentence summarize_errors(const History& history, const std::string& f);
 /// Returns one line: the error that ended the test, or the first explanation and the other kinds.
 std::string failure_summary(const Results& results);
 
-/// Formats an explanation for the terminal: its cause, text, evidence and circumstances.
+/// Formats an explanation for the terminal: its cause, text, evidence and active faults.
 Strings format_explanation(const Explanation& explanation);
 
 /// Returns a note for each kind of finding that only --strict would count.

@@ -51,11 +51,10 @@ void print(const ExploredTest& test, const Exploration& found) {
   std::cout << "script      " << to_string(test.options, test.script) << '\n';
   for (std::size_t i = 0; i < found.levels.size(); ++i)
     std::cout << describe(found.levels[i], i) << '\n';
-  print_notes(test.options.remarks);
+  print_notes(option_notes(test.options));
   print_notes(found.notes);
   const std::string all = pluralize(found.schedules, "schedule");
-  std::uint64_t inconclusive = 0;
-  for (const LevelCounts& level : found.levels) inconclusive += level.inconclusive;
+  const std::uint64_t inconclusive = found.inconclusive();
   if (found.failure)
     std::cout << fmt::format("fails       a schedule with {}, after {}: {}\nagain       {}",
                              pluralize(found.failure->schedule.size(), "deviation"), all,
@@ -67,6 +66,8 @@ void print(const ExploredTest& test, const Exploration& found) {
   else if (found.levels[0].inconclusive > 0)
     std::cout
         << "unknown     some type of operation never succeeded, even in the regular schedule\n";
+  else if (!found.is_conclusive())
+    std::cout << fmt::format("unknown     {} of {} were inconclusive\n", inconclusive, all);
   else if (inconclusive > 0)
     std::cout << fmt::format("passes      {} of {}; the others were inconclusive\n",
                              found.schedules - inconclusive, all);
@@ -119,10 +120,8 @@ int run_exploration(const ExploredTest& test, ExploreOptions options,
   const Exploration found = explore(test, options, show_progress);
   progress.clear();
   print(test, found);
-  if (!found.failure)
-    return found.interrupted                  ? exit_interrupted
-           : found.levels[0].inconclusive > 0 ? exit_unknown
-                                              : exit_valid;
+  if (found.interrupted) return exit_interrupted;
+  if (!found.failure) return found.is_conclusive() ? exit_valid : exit_unknown;
   options.max_events = 20'000'000;  // for each attempt to remove operations
   const FailingTest smallest =
       with_fewer_operations({test, *found.failure}, options, show_progress);

@@ -72,6 +72,7 @@ void parse(const Flag& flag, const std::string& text, T& value) {
     value =
         parse_word(flag, text) == "durable" ? CrashTolerance::durable : CrashTolerance::survivors;
   } else if constexpr (std::is_same_v<T, Strings>) {
+    require(!text.empty() || flag.min == 0, "must not be empty");
     value.clear();
     for (const std::string& word : split(text, ',')) {
       value.push_back(parse_word(flag, trim(word)));

@@ -23,7 +23,7 @@ struct Flag {
   std::string name;  ///< without dashes
   Variable variable;
   std::string help;
-  double min = 0;  ///< `min` and `max` apply to numbers
+  double min = 0;  ///< of a number; for a list, 1 forbids an empty one
   double max = 1e9;
   /// The allowed values; if empty, any value is allowed. For an enum, they name its values in
   /// order.

@@ -66,6 +66,7 @@ std::vector<Flag> test_flags(TestOptions& test) {
       {.name = "consistency-models",
        .variable = &test.consistency_models,
        .help = "models that transactions must satisfy, comma-separated",
+       .min = 1,
        .choices = consistency_model_names(),
        .convert = canonical_model_name},
       {"log-stderr", &test.log_stderr, "print what the nodes log"},
@@ -94,13 +95,13 @@ void check_ineffective_flags(TestOptions& options, const std::set<std::string>& 
     if (given.contains(name) && !has_effect)
       options.remarks.push_back(fmt::format("--{} does nothing {}", name, why));
   };
-  const WorkloadSpec& kind = find_workload(options.workload);
+  const WorkloadSpec& spec = find_workload(options.workload);
   const std::string in_workload = "in the workload " + workload_name(options);
-  remark("topology", kind.has_topology, in_workload);
+  remark("topology", spec.has_topology, in_workload);
   for (const char* name : {"key-count", "max-writes-per-key"})
-    remark(name, kind.has_keys, in_workload);
+    remark(name, spec.has_keys, in_workload);
   for (const char* name : {"max-txn-length", "consistency-models"})
-    remark(name, kind.has_transactions, in_workload);
+    remark(name, spec.has_transactions, in_workload);
   remark("nemesis-interval", !options.faults.empty(), "without --nemesis");
   remark("latency-dist", options.latency_ms > 0, "without --latency");
   for (const char* name : {"nodes", "node", "nodes-file"})

@@ -42,7 +42,7 @@ struct SuiteOptions {
 };
 
 /// A line of the table: `name title | -w workload options -- node arguments | metric<limit ...`.
-struct SuiteEntry {
+struct SuitePart {
   std::string name;
   std::string title;
   std::string workload;
@@ -67,10 +67,10 @@ struct SuiteEntry {
   }
 };
 
-SuiteEntry parse_part(const std::string& line) {
+SuitePart parse_part(const std::string& line) {
   std::istringstream in(line);
   std::string name, limits, first_option;
-  SuiteEntry part;
+  SuitePart part;
   std::getline(std::getline(std::getline(in, name, '|'), part.options, '|'), limits);
   std::istringstream(name) >> part.name;
   part.title = trim(trim(name).substr(part.name.size()));
@@ -93,7 +93,7 @@ SuiteEntry parse_part(const std::string& line) {
 }
 
 /// Returns the program that --program assigns to the part, or else the best match in --bin-dir.
-fs::path program_of(const SuiteEntry& part, const SuiteOptions& options) {
+fs::path program_of(const SuitePart& part, const SuiteOptions& options) {
   if (part.has_flag("--bin")) return {};
   for (const std::string& name : part.names()) {
     for (const std::string& word : options.programs) {
@@ -110,7 +110,7 @@ fs::path program_of(const SuiteEntry& part, const SuiteOptions& options) {
 }
 
 /// Chooses the part's program, applies --quick, and marks the part as not run yet.
-void prepare_part(const SuiteOptions& options, SuiteEntry& part) {
+void prepare_part(const SuiteOptions& options, SuitePart& part) {
   part.program = program_of(part, options);
   const auto end = std::min(part.options.find(" -- "), part.options.size());
   // The node arguments in the built-in table are only for this project's solutions.
@@ -126,18 +126,18 @@ void prepare_part(const SuiteOptions& options, SuiteEntry& part) {
     part.row["why"] = fmt::format("found no program; name one with --program {}=FILE", part.name);
 }
 
-std::vector<SuiteEntry> read_parts(const SuiteOptions& options) {
-  std::vector<SuiteEntry> parts;
+std::vector<SuitePart> read_parts(const SuiteOptions& options) {
+  std::vector<SuitePart> parts;
   std::set<std::string> all_names;
   for (const std::string& line :
        split(options.table.empty() ? challenge_parts : read_file(options.table), '\n')) {
     if (trim(line).empty() || line[0] == '#') continue;
-    SuiteEntry part = parse_part(line);
+    SuitePart part = parse_part(line);
     const Strings names = part.names();
     all_names.insert(names.begin(), names.end());
     if (!options.only.empty() && std::ranges::find_first_of(names, options.only) == names.end())
       continue;
-    require(std::ranges::count(parts, part.name, &SuiteEntry::name) == 0,
+    require(std::ranges::count(parts, part.name, &SuitePart::name) == 0,
             "two parts are named " + part.name);
     prepare_part(options, part);
     parts.push_back(part);
@@ -163,7 +163,7 @@ void run_command(const std::string& command) {
 }
 
 /// Runs a part and returns the fields of its row that depend on the results.
-Json run_part(const SuiteEntry& part, const SuiteOptions& options, const fs::path& directory) {
+Json run_part(const SuitePart& part, const SuiteOptions& options, const fs::path& directory) {
   const fs::path store = directory / part.name, output = store / "output.txt";
   fs::create_directories(store);
   const bool is_maelstrom = !options.maelstrom.empty();
@@ -203,7 +203,7 @@ void print_row(const Json& row) {
 
 /// Whether the part needs the machine to itself. Other parts could make it miss a time limit,
 /// unless its program is one of this project's solutions, which need little CPU time.
-bool must_run_alone(const SuiteEntry& part, const SuiteOptions& options) {
+bool must_run_alone(const SuitePart& part, const SuiteOptions& options) {
   const auto is_time = [](const Limit& limit) { return !limit.first.ends_with("/op"); };
   if (!options.maelstrom.empty()) return true;
   return !options.simulate && !part.uses_our_solution() &&
@@ -212,10 +212,10 @@ bool must_run_alone(const SuiteEntry& part, const SuiteOptions& options) {
 
 /// Runs the parts, in parallel where possible, and fills in and prints their rows. A part that
 /// missed only a time limit or its availability on a busy machine runs once more, alone.
-void run_parts(std::vector<SuiteEntry>& parts, const SuiteOptions& options,
+void run_parts(std::vector<SuitePart>& parts, const SuiteOptions& options,
                const fs::path& directory) {
-  std::vector<std::vector<SuiteEntry*>> rounds(1);
-  for (SuiteEntry& part : parts) {
+  std::vector<std::vector<SuitePart*>> rounds(1);
+  for (SuitePart& part : parts) {
     if (!part.can_run()) {
       if (!options.json) print_row(part.row);
     } else if (must_run_alone(part, options)) {
@@ -227,7 +227,7 @@ void run_parts(std::vector<SuiteEntry>& parts, const SuiteOptions& options,
   const std::size_t first_runs = rounds.size();
   ProgressLine progress;
   for (std::size_t number = 0; number < rounds.size(); ++number) {
-    const std::vector<SuiteEntry*> round = rounds[number];
+    const std::vector<SuitePart*> round = rounds[number];
     const auto run = [&](std::uint64_t job) {
       // Stagger the starts, when programs use the most CPU time.
       if (!options.simulate) std::this_thread::sleep_for(job * 500ms);
@@ -249,7 +249,7 @@ void run_parts(std::vector<SuiteEntry>& parts, const SuiteOptions& options,
     };
     const auto show_progress = [&] {
       std::string names;
-      for (const SuiteEntry* part : round)
+      for (const SuitePart* part : round)
         if (part->row["verdict"] == "not run") names += " " + part->name;
       progress.show("running" + names);
     };
@@ -259,7 +259,7 @@ void run_parts(std::vector<SuiteEntry>& parts, const SuiteOptions& options,
 }
 
 int run_suite(const SuiteOptions& options) {
-  std::vector<SuiteEntry> parts = read_parts(options);
+  std::vector<SuitePart> parts = read_parts(options);
   Store store(options.store, "suite");
   if (print_failures(store)) return exit_failure;
   catch_interrupts();
@@ -269,7 +269,7 @@ int run_suite(const SuiteOptions& options) {
   }
   Json rows = Json::array();
   std::map<std::string, int> count;  // by verdict
-  for (const SuiteEntry& part : parts) {
+  for (const SuitePart& part : parts) {
     rows.push_back(part.row);
     ++count[part.row["verdict"]];
   }

@@ -56,8 +56,8 @@ std::string normalize_name(const std::string& name) {
   return text + '-';
 }
 
-/// Returns the challenge that a normalized name is about, or null. Strings count more than numbers,
-/// because some authors number their programs from 1 to 14.
+/// Returns the challenge that a normalized name is about, or null. Words take precedence over
+/// numbers, because some authors number their programs from 1 to 14.
 const ChallengeNames* find_challenge(const std::string& name) {
   for (const ChallengeNames& challenge : challenge_names)
     for (const std::string& word : challenge.words)
@@ -106,7 +106,7 @@ std::filesystem::path find_program(const std::filesystem::path& directory, const
     const std::filesystem::path& file = entry.path();
     if (!entry.is_regular_file() || access(file.c_str(), X_OK) != 0 || file.extension() == ".so")
       continue;
-    // In "3.broadcast", what follows the dot is no extension.
+    // In "3.broadcast", what follows the dot is not an extension.
     const bool has_extension = file.extension().string().size() <= 4;
     const std::string name = normalize_name(has_extension ? file.stem() : file.filename());
     if (const auto rank = rank_name(name, part, workload))

@@ -85,10 +85,11 @@ int run_once(const TestOptions& test, const RunOptions& options) {
 }
 
 /// Reruns a seed that failed in a search, to save it and explain the failure.
-int show_failed_seed(const TestOptions& test, const RunOptions& options) {
+int show_failed_seed(const TestOptions& test, const std::string& cause, const RunOptions& options) {
   std::cout << "\nseed " << test.seed << ":" << std::endl;
   if (run_once(test, options) == exit_valid)
-    print_notes({"this seed failed before: the program depends on something besides the seed"});
+    print_notes(
+        {"this seed failed before, so the run depends on something besides the seed: " + cause});
   return exit_invalid;
 }
 
@@ -124,7 +125,7 @@ int run_sweep(TestOptions test, SeedLimits limits, const RunOptions& options) {
   if (results.interrupted) return exit_interrupted;
   if (results.failed.empty()) return exit_valid;
   test.seed = results.failed.begin()->first;
-  return show_failed_seed(test, options);
+  return show_failed_seed(test, results.failed.begin()->second, options);
 }
 
 /// Appends the non-blank lines of a file to `names`.
@@ -191,8 +192,10 @@ int run_fuzz(const FuzzOptions& tests, SeedLimits limits, const RunOptions& opti
   }
 
   if (results.interrupted) return exit_interrupted;
-  if (!results.failed.empty())
-    return show_failed_seed(draw_fuzz_test(tests, results.failed.begin()->first), options);
+  if (!results.failed.empty()) {
+    const auto& [seed, cause] = *results.failed.begin();
+    return show_failed_seed(draw_fuzz_test(tests, seed), cause, options);
+  }
   if (is_conclusive(results.passed, results.inconclusive.size())) return exit_valid;
   std::cout << "verdict     unknown: too many tests were inconclusive. Choose fewer faults with "
                "--nemesis\n";
@@ -298,7 +301,10 @@ int fuzz_command(const Arguments& args) {
       std::erase(test.faults, fault);
     }
   if (test.consistency_models.empty()) test.consistency_models = default_fuzz_models(test);
+  require(!test.crash_tolerance || !faults_with(FaultKind::kills, test.faults).empty(),
+          "--crash-tolerance needs a fault that kills nodes, as in --nemesis default,kill");
   validate(test);
+  check_ineffective_flags(test, given);
 
   catch_interrupts();
   return run_fuzz(tests, limits, options);

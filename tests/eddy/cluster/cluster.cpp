@@ -8,7 +8,6 @@
 namespace eddy {
 namespace {
 
-/// The client that sends `init`. The workload's clients are c1, c2, ...
 /// As in Maelstrom, the client that sends `init` stays for a moment after the reply.
 constexpr Time init_client_linger = 20ms;
 

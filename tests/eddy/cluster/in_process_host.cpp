@@ -74,6 +74,7 @@ void InProcessHost::deliver(const Message& message) {
 void InProcessHost::handle(const Message& message, Time received) {
   if (type_of(message.body).empty())  // a real node's parser would reject it
     return log_.write(fmt::format("{}: ignored input: {}\n", id_, dump_json(message)));
+  log_.on_message();
   run_step([&] { node_->deliver(message, step_time(), received); });
 }
 

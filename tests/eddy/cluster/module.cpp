@@ -287,7 +287,7 @@ bool has_module(const std::string& bin) {
   return found.contains(bin);
 }
 
-const ModuleState& state_of_module(const std::string& bin) {
+const ModuleState& cached_module_state(const std::string& bin) {
   static std::map<std::string, ModuleState> states;
   const auto known = states.find(bin);
   return known != states.end() ? known->second : states[bin] = module_state(module_contents(bin));
@@ -308,7 +308,7 @@ const glomers::Install& load_application(const std::string& bin, const Strings& 
   const glomers::Install install = glomers::parse_arguments(load(bin).program(), arguments);
   glomers::Node scratch({});
   install(scratch);  // throws if the program rejects the arguments
-  if (state_of_module(bin).needs != ModuleState::Needs::nothing)
+  if (cached_module_state(bin).needs != ModuleState::Needs::nothing)
     return loaded[key] = [module = std::make_shared<const std::string>(module_contents(bin)),
                           arguments,
                           copy = std::shared_ptr<ModuleCopy>()](glomers::Node& node) mutable {

@@ -37,7 +37,7 @@ ModuleState module_state(std::string_view file);
 bool has_module(const std::string& bin);
 
 /// Returns the module_state() of the program's module.
-const ModuleState& state_of_module(const std::string& bin);
+const ModuleState& cached_module_state(const std::string& bin);
 
 /// Loads the program of a node from the module `bin`.so beside its executable. Throws
 /// std::invalid_argument if there is none, or if it was built with another version of the library.

@@ -1,6 +1,6 @@
 #pragma once
 
-// Faults, and the two schedulers that decide when to inject them.
+// Faults, and the two nemeses that decide when to inject them.
 
 #include <deque>
 #include <functional>

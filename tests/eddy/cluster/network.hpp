@@ -107,7 +107,7 @@ class Network {
   /// Throws std::out_of_range if the sender or the receiver was never added.
   void send(Message message);
 
-  /// Delivers the messages to this receiver that Scheduler held, before all others.
+  /// Delivers the receiver's held messages (Action::hold) ahead of its queue.
   void release(const std::string& id);
 
   /// Buffers the messages sent on these links until end_stall(), which delivers them in order, as

@@ -293,7 +293,7 @@ void add_causes(const MessageLog& log, Trial& trial) {
     } else if (explanation.kind == finding_kind::lost && values.contains("value")) {
       cause = explain_lost_value(log, trial, values["value"], explanation.nodes);
       if (cause.text.empty()) cause = explain_lost_value(log, trial, values["value"], all_nodes);
-    } else if (explanation.kind.ends_with(finding_kind::poll_skip)) {
+    } else if (explanation.kind.ends_with(finding_kind::poll_skip) && values.contains("skipped")) {
       cause = explain_skip(log, trial, explanation);
       explanation.text += std::exchange(cause.text, "");  // context, not necessarily the cause
     }
@@ -314,7 +314,7 @@ void add_last_message(const MessageLog& log, Results& results) {
     if (message.dest == failure.nodes.front() && !message.received.empty() &&
         (!last || message.received.back() >= last->received.back()))
       last = &message;
-  if (!last || last->src == init_client || log.dropped_count() > 0) return;
+  if (!last || last->src == init_client || log.unrecorded_count() > 0) return;
   results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                                abbreviate(last->body));
   failure.text = results.error;

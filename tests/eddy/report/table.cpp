@@ -31,7 +31,7 @@ Json::json_pointer path_of(const std::string& metric) {
   throw std::invalid_argument(fmt::format("there is no metric '{}'", metric));
 }
 
-std::string figure_digits(const Json& number) {
+std::string format_metric(const Json& number) {
   if (!number.is_number()) return "missing";
   if (number < 100) return fmt::format("{:.3g}", number.get<double>());
   return fmt::format("{:.0f}", number.get<double>());
@@ -53,7 +53,7 @@ Json make_row(const Json& results, const Limits& limits) {
   std::string verdict = valid == true ? "valid" : valid == false ? "invalid" : "unknown";
   if (results.contains("error")) verdict = "failed";
   Json metrics = Json::array();
-  bool exceeds_count = false;  // of messages or bytes, which a busy machine does not excuse
+  bool exceeds_count = false;  // of messages or bytes, which never earns a second run
   const auto add = [&](const std::string& name, const Json& limit) {
     const Json value = results.value(path_of(name), Json());
     const bool kept = limit.is_null() || (value.is_number() && value < limit);
@@ -85,10 +85,10 @@ std::string format_metrics(const Json& row) {
   std::string text;
   for (const Json& metric : row["metrics"]) {
     if (!text.empty()) text += ", ";
-    text += fmt::format("{} {}", metric["name"].get<std::string>(), figure_digits(metric["value"]));
+    text += fmt::format("{} {}", metric["name"].get<std::string>(), format_metric(metric["value"]));
     if (metric["limit"].is_null()) continue;
     const char* const relation = metric["kept"] == true ? "<" : "NOT <";
-    text += fmt::format(" ({} {})", relation, figure_digits(metric["limit"]));
+    text += fmt::format(" ({} {})", relation, format_metric(metric["limit"]));
   }
   return text;
 }

@@ -164,8 +164,8 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
     lines.push_back(fmt::format("{:12.6f} s  {}{}", glomers::to_ms(time) / 1000, id, text));
     kinds.push_back(kind);
   }
-  if (log.dropped_count() > 0)
-    lines.push_back(fmt::format("({} later messages were not recorded)", log.dropped_count()));
+  if (log.unrecorded_count() > 0)
+    lines.push_back(fmt::format("({} later messages were not recorded)", log.unrecorded_count()));
   return {lines, select_excerpt(lines, kinds, has_error)};
 }
 

@@ -19,7 +19,7 @@ namespace eddy {
 /// which node and which type of message the time goes to. It does not influence the test.
 class ProgressMonitor {
  public:
-  /// `culprit` is empty unless virtual time passes more slowly than real time.
+  /// `culprit` is empty unless virtual time passes at less than half the real speed.
   using Show = std::function<void(const std::string& culprit)>;
 
   ProgressMonitor(const EventLoop& loop, Show show) : loop_(loop), show_(std::move(show)) {}

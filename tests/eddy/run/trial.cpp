@@ -74,7 +74,7 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
          "messages even when there is nothing to do, their program must say so: "
          "Program::has_heartbeats. Probes for a crashed node must back off to a few per second.");
   expect("convergence", trial.converged,
-         "nodes had different values 120 s after the last operation.");
+         "120 s after the last operation, nodes returned different values or did not reply.");
   // For other faults the history does not say which links worked.
   const bool only_partitions = std::ranges::all_of(
       options.faults, [](const std::string& fault) { return fault == "partition"; });

@@ -56,7 +56,7 @@ Results check_test(const Trial& trial);
 Results results_of_error(const TestOptions& options, const std::string& error);
 Results results_of_failure(const TestOptions& options, const NodeFailure& failure);
 
-/// Returns notes about options that have no effect or limit the test, without full stops.
+/// Returns notes about options that have no effect or limit the test, without a final period.
 Strings option_notes(const TestOptions& options);
 
 }  // namespace eddy

@@ -95,7 +95,7 @@ struct TestContext {
   int concurrency;
   int node_count = 0;
   StrayReplies* stray_replies = nullptr;
-  const Cluster* cluster = nullptr;  ///< null if no node can crash
+  const Cluster* cluster = nullptr;  ///< null only in unit tests
 
   // Clients' names are a `c` and a number without leading zeros, as in Maelstrom. c0 sends `init`.
   // Then come the first client of each thread, the set-up client of each node, and all later ones.

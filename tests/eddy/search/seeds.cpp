@@ -193,7 +193,7 @@ TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
   test.latency_distribution = one_of({constant, exponential, exponential}, random);
   test.delivery = Network::Delivery::ideal;
 
-  // The promise under test must not depend on which of the faults were drawn.
+  // The guarantee under test must not depend on which of the faults were drawn.
   const bool kills = !faults_with(FaultKind::kills, test.faults).empty();
   test.crash_tolerance = kills ? tested_tolerance(options.base) : std::nullopt;
   if (!test.faults.empty()) test.nemesis_interval_s = interval_s;

@@ -51,7 +51,8 @@ struct SeedResults {
 using OnSeedProgress = std::function<void(const SeedResults&)>;
 
 /// Runs a simulated test in parallel with consecutive seeds, starting at its own. If no seed fails,
-/// the inconclusive ones count as failed if none passed, or if they exceed both one seed and 5%.
+/// the inconclusive ones count as failed if none passed, or if there are at least two and they
+/// exceed 5% of the seeds.
 SeedResults sweep(const TestOptions& test, const SeedLimits& limits,
                   const OnSeedProgress& on_progress);
 

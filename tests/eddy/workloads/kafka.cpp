@@ -224,7 +224,7 @@ Workload make_kafka(const WorkloadOptions& options) {
 ScriptGenerator kafka_script() {
   return [last = 0, assigned = std::set<int>()](const ScriptTurn& turn, Random&) mutable {
     if (!turn.writes && assigned.contains(turn.thread)) return poll_invocation();
-    if (turn.writes || turn.is_threads_last) return send_invocation("0", ++last);
+    if (turn.writes || turn.is_last_of_thread) return send_invocation("0", ++last);
     assigned.insert(turn.thread);
     return Invocation{"assign", Json::array({"0"})};
   };
@@ -241,7 +241,7 @@ std::vector<Json> read_all_logs(const History& history) {
 
 }  // namespace
 
-WorkloadSpec kafka_kind() {
+WorkloadSpec kafka_workload() {
   return {.checker = find_checker("kafka"),
           .make = make_kafka,
           .has_keys = true,

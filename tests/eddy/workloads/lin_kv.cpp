@@ -201,7 +201,7 @@ std::vector<Invocation> reads_of_written_keys(const History& history) {
 
 }  // namespace
 
-WorkloadSpec lin_kv_kind() {
+WorkloadSpec lin_kv_workload() {
   return {.checker = find_checker("lin-kv"),
           .make = make_lin_kv,
           .script_generator = lin_kv_script(),

@@ -186,7 +186,7 @@ WorkloadSpec counter_kind(const std::string& name, bool can_decrease) {
 
 }  // namespace
 
-std::vector<WorkloadSpec> simple_kinds() {
+std::vector<WorkloadSpec> simple_workloads() {
   return {{.checker = find_checker("echo"),
            .make = make_echo,
            .final_reads = probe_after_faults({"echo", "Are you still there?"})},

@@ -19,10 +19,10 @@ FinalGenerator each_thread(const std::vector<Invocation>& operations) {
 
 const WorkloadSpec& find_workload(const std::string& name) {
   static const std::vector<WorkloadSpec> families[] = {
-      simple_kinds(), txn_kinds(), {kafka_kind(), lin_kv_kind()}};
+      simple_workloads(), txn_workloads(), {kafka_workload(), lin_kv_workload()}};
   for (const auto& family : families)
-    for (const WorkloadSpec& kind : family)
-      if (kind.checker.name == name) return kind;
+    for (const WorkloadSpec& spec : family)
+      if (spec.checker.name == name) return spec;
   static std::map<std::string, WorkloadSpec> programs;
   if (std::filesystem::exists(name))
     return programs.try_emplace(name, program_workload(name)).first->second;

@@ -1,4 +1,4 @@
-// The checker of kafka.
+// The kafka checker.
 
 #include <set>
 #include <unordered_map>
@@ -194,7 +194,7 @@ Sentence unsent_message(const KafkaOp& op, const KafkaRecord& polled) {
 }
 
 /// Reports why Maelstrom's checker would throw, if it would.
-void find_exception(const KafkaHistory& history, CheckResult& result) {
+void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
   if (!history.has_clients)
     return result.set_unknown("null-pointer", "the history has no operation of a client.");
   for (const KafkaLog& log : history.logs)
@@ -238,7 +238,7 @@ void find_exception(const KafkaHistory& history, CheckResult& result) {
 
 /// null-list: a poll returned null instead of a list. never-sent: it returned a message that no
 /// client sent. negative-offset: it returned a message with an offset below 0.
-void find_odd_polls(const KafkaOp& op, CheckResult& result) {
+void find_invalid_polls(const KafkaOp& op, CheckResult& result) {
   for (const KafkaLog* log : op.null_polls)
     result.add_strict_only(
         "null-list", Sentence("{} polled null instead of a list for {}.", op.client(), log->name()),
@@ -410,14 +410,14 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   }
   for (const KafkaOp& op : kafka.ops) {
     find_dirty_reads(op, result);
-    find_odd_polls(op, result);
+    find_invalid_polls(op, result);
   }
   const Json unseen = find_unseen_messages(kafka, result);
   find_order_errors(kafka, result);
   find_operation_cycles(kafka, result);
   find_late_inserts(kafka, result);
   find_wrong_commits(kafka, result);
-  find_exception(kafka, result);
+  find_maelstrom_crash(kafka, result);
   if (result.verdict() == Verdict::unknown) return result;
 
   const Strings errors = result.kinds();

@@ -141,7 +141,7 @@ KafkaHistory read_kafka_history(const History& history) {
 
 std::vector<KafkaLag> find_lags(const KafkaHistory& history) {
   std::vector<KafkaLag> lags;
-  // When each offset became known, by key. Offsets below one that was known already are left out.
+  // When each offset became known, by key. Only new maximums are recorded.
   std::map<std::string, std::map<std::int64_t, std::int64_t>> known_since_ns;
   std::map<std::int64_t, Offsets> read_offsets;  // by process
   for (const KafkaOp& op : history.ops) {

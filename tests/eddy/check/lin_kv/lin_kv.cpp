@@ -1,4 +1,4 @@
-// The checker of lin-kv. It checks each key separately, as Jepsen does.
+// The lin-kv checker. It checks each key separately, as Jepsen does.
 
 #include <algorithm>
 #include <set>
@@ -85,7 +85,7 @@ class KeyChecker {
         throw CheckerError("no-invocation", client_of(op) + " ended an operation that never began");
       return;
     }
-    if (lost_processes_.contains(op.process))
+    if (crashed_processes_.contains(op.process))
       throw CheckerError("process-reused", client_of(op) +
                                                " continued after an operation on this "
                                                "key whose outcome is unknown");
@@ -105,7 +105,7 @@ class KeyChecker {
                                   short_json(op.value), short_json(other->value)));
     }
     const bool has_end = other && other->type == OpType::ok;
-    if (other && !has_end) lost_processes_.insert(op.process);
+    if (other && !has_end) crashed_processes_.insert(op.process);
     RegisterOp added = operation(has_end ? *other : op);
     if (added.kind == RegisterOp::Kind::read && (!has_end || value_of(*other).is_null())) return;
     added.call = static_cast<std::size_t>(op.index);
@@ -179,7 +179,7 @@ class KeyChecker {
   bool strict_;
   bool has_ignored_reply_ = false;
   std::vector<std::pair<const Op*, const Op*>> ops_;  ///< each with its completion or invocation
-  std::set<std::int64_t> lost_processes_;             ///< processes with an unknown outcome
+  std::set<std::int64_t> crashed_processes_;          ///< processes with an unknown outcome
   Interner values_;
   std::vector<RegisterOp> operations_;
   std::vector<const Op*> completions_;  ///< parallel to operations_

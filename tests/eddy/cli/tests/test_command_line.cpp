@@ -49,6 +49,8 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w ecko --simulate", "ecko"},
       {"test -w ./bank.py --simulate", "no workload './bank.py' and no such file"},
       {"test -w echo", "--bin"},
+      {"check -w txn-rw-register --consistency-models ''", "must not be empty"},
+      {"fuzz -w echo --crash-tolerance durable", "needs a fault that kills nodes"},
       {"test -w echo --simulate --rate fast", "fast"},
       {"test -w echo --simulate --seed 18446744073709551616", "--seed"},
       {"test -w echo --seeds 5 --bin " EDDY_BROKEN_NODE, "--simulate"},
@@ -297,6 +299,10 @@ TEST_CASE("a program is tested as a workload like any other") {
   INFO(eddy.output());
   CHECK(contains(eddy.output(), "other: c1 of n0 is wrong"));
   CHECK(eddy.run(command_after(eddy.output(), "\nagain ")) == 1);
+  // A finding may have the name of a built-in one, without its details.
+  eddy.write("tiny.sh", R"(#!/bin/sh
+    test $1 = check && echo 'poll-skip: so it seems' || echo '{"type": "echo", "echo": 7}')");
+  CHECK(eddy.run(tiny + "--no-shrink") == 1);
   eddy.write("tiny.sh", "#!/bin/sh\nexit 3");
   CHECK(eddy.run(tiny) == 254);
   CHECK(contains(eddy.output(), "n0` exited with status 3 instead of 0"));

@@ -12,7 +12,7 @@ using namespace eddy;
 TEST_CASE("each kind of state in a module is found") {
   using enum ModuleState::Needs;
   const auto state_of = [](const std::string& probe) {
-    return state_of_module(STATE_PROBES "/" + probe);
+    return cached_module_state(STATE_PROBES "/" + probe);
   };
   CHECK(state_of("FUNCTION_LOCAL").needs == own_copy);
   CHECK(contains(state_of("FUNCTION_LOCAL").reason, "calls"));
@@ -39,7 +39,7 @@ TEST_CASE("a module whose symbols cannot be read is assumed to have static varia
 TEST_CASE("the library and the solutions have no static variables, which slow down simulations") {
   for (const std::string workload :
        {"echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"}) {
-    const ModuleState& state = state_of_module(solutions_directory() / workload);
+    const ModuleState& state = cached_module_state(solutions_directory() / workload);
     INFO(workload << " " << state.reason << ". Make it constexpr, or see common/README.md.");
     CHECK(state.needs == ModuleState::Needs::nothing);
   }

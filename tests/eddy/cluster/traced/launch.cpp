@@ -34,7 +34,7 @@ constexpr std::size_t code_offset = 64;
 static_assert(sizeof(ClockPage) <= code_offset);
 
 /// A real process takes some time to start. Its input is buffered until then.
-constexpr Time max_start = 50ms;
+constexpr Time max_start_delay = 50ms;
 
 /// The clock_gettime() that runs inside nodes; see ClockPage for how it ends spin loops. Its code
 /// is copied to the clock page, so it must not refer to any other code or data.
@@ -336,7 +336,7 @@ void RandomPipe::fill(Random& random) const {
 }
 
 pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
-  const Time start = node.random.between(Time(0), max_start);
+  const Time start = node.random.between(Time(0), max_start_delay);
   const Time step =
       node.pid > 0 ? node.random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
   *node.page = {node.page->monotonic_ns, (first_wall_clock - 1000s + step).count(), 0};

@@ -26,7 +26,7 @@ constexpr Time timer_slack = 50us;
 constexpr Time min_idle_sleep = 1ms;
 constexpr Time max_idle_sleep = 10ms;
 
-constexpr Time max_sync = 5ms;
+constexpr Time max_sync_delay = 5ms;
 
 /// Reads a timespec, or a timeval if the unit is 1 us.
 Time read_time(pid_t tid, std::uint64_t address, Time unit = Time(1)) {
@@ -168,7 +168,7 @@ void Tracer::begin_syscall(TracedThread& thread) {
   const std::int64_t next_poll = std::exchange(thread.spin_count, 0) + 1;
   if (const auto result = emulate_query(thread, r, now)) return complete_call(thread, r, *result);
   if (contains(syncing_calls, thread.syscall))
-    return park(thread, r, now + node.random.between(Time(0), max_sync));
+    return park(thread, r, now + node.random.between(Time(0), max_sync_delay));
 
   switch (thread.syscall) {
     case SYS_sched_yield:

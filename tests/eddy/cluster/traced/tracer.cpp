@@ -7,8 +7,8 @@ namespace eddy {
 namespace {
 
 /// The virtual time that a thread takes between two stops, and to wake up.
-constexpr Time max_step = 2us;
-constexpr Time max_wake = 10us;
+constexpr Time max_step_delay = 2us;
+constexpr Time max_wake_delay = 10us;
 /// Some system calls wake another thread without stopping the caller. The tracer notices such a
 /// wake-up within this time.
 constexpr Time max_unnoticed_wake = 1ms;
@@ -156,7 +156,7 @@ void Tracer::wake_soon(TracedNode& node) {
   for (const auto& thread : node.threads)
     if (thread->state == ThreadState::blocked && thread->stops_after_call)
       while (read_proc_file(thread->syscall_fd).starts_with("running")) sched_yield();
-  node.next_wake = std::min(node.next_wake, now_ + node.random.between(Time(0), max_wake));
+  node.next_wake = std::min(node.next_wake, now_ + node.random.between(Time(0), max_wake_delay));
 }
 
 /// Lets the threads that are no longer blocked finish their system calls.
@@ -262,7 +262,7 @@ void Tracer::make_ready(TracedThread& thread, Time delay) {
   TracedNode& node = thread.node;
   set_state(thread, ThreadState::ready);
   thread.file_calls = 0;
-  thread.deadline = advance_clock(node) + delay + node.random.between(Time(0), max_step) +
+  thread.deadline = advance_clock(node) + delay + node.random.between(Time(0), max_step_delay) +
                     thread.spin_count * Time(ClockPage::clock_read_ns);
   if (thread.syscall == SYS_write && node.random.below(writes_per_preemption) == 0)
     thread.deadline += node.random.between(Time(0), max_preemption);
@@ -275,7 +275,8 @@ void Tracer::start_step(TracedThread& thread, Until until) {
   TracedNode& node = thread.node;
   if (thread.cpu_used == Time(0)) {  // otherwise it was preempted, and made no call
     if (thread.syscall == SYS_write && until == Until::next_stop)
-      node.next_read = std::min(node.next_read, now_ + node.random.between(Time(0), max_wake));
+      node.next_read =
+          std::min(node.next_read, now_ + node.random.between(Time(0), max_wake_delay));
     if (until == Until::end_of_syscall)
       wake_soon(node);
     else

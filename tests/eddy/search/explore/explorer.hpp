@@ -81,6 +81,16 @@ struct Exploration {
   std::optional<Failure> failure;  ///< the first with the fewest deviations
   Strings notes;                   ///< about the nodes, from the regular schedule
   bool interrupted = false;
+
+  std::uint64_t inconclusive() const {
+    std::uint64_t sum = 0;
+    for (const LevelCounts& level : levels) sum += level.inconclusive;
+    return sum;
+  }
+  /// Whether the regular schedule and at least half of all schedules could be checked.
+  bool is_conclusive() const {
+    return levels[0].inconclusive == 0 && 2 * inconclusive() <= schedules;
+  }
 };
 
 /// Runs all schedules without deviations, then with one, and so on, until one fails. Of schedules

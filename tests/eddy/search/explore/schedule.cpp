@@ -56,9 +56,9 @@ Choice parse_choice(const std::string& text) {
 /// Returns the workload's script generator, or else one that draws from its usual load and takes
 /// its final operation for the read.
 ScriptGenerator make_script_generator(const TestOptions& options, Random& final_random) {
-  const WorkloadSpec& kind = find_workload(options.workload);
-  if (kind.script_generator) return kind.script_generator;
-  const Workload workload = kind.make(workload_options(options));
+  const WorkloadSpec& spec = find_workload(options.workload);
+  if (spec.script_generator) return spec.script_generator;
+  const Workload workload = spec.make(workload_options(options));
   const auto step = workload.next_final ? workload.next_final(0, final_random) : std::nullopt;
   return [workload, read = step ? step->invocation.f : ""](const ScriptTurn& turn, Random& random) {
     Invocation drawn = workload.next(turn.thread, random);
@@ -82,9 +82,9 @@ bool has_form_of(const Json& value, const Json& example) {
 
 /// Rejects unknown operations and malformed values, for which the node would otherwise be blamed.
 void check_script(const TestOptions& options, const ClientScript& script) {
-  const WorkloadSpec& kind = find_workload(options.workload);
+  const WorkloadSpec& spec = find_workload(options.workload);
   ClientScript examples = example_script(options);
-  if (kind.make(workload_options(options)).crash_interval) examples.push_back({0, {"crash"}});
+  if (spec.make(workload_options(options)).crash_interval) examples.push_back({0, {"crash"}});
   Strings names;
   for (const ScriptedOperation& example : examples) names.push_back(example.invocation.f);
   for (const auto& [thread, invocation, wait] : script) {
@@ -96,7 +96,7 @@ void check_script(const TestOptions& options, const ClientScript& script) {
     const Json& example = examples[static_cast<std::size_t>(name - names.begin())].invocation.value;
     bool fits =
         example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
-    if (kind.has_integer_values && !example.is_null()) fits = is_int64(value);
+    if (spec.has_integer_values && !example.is_null()) fits = is_int64(value);
     require(fits,
             fmt::format("--script: {} needs {}", f,
                         example.is_null() ? "no value" : "a value like " + dump_json(example)));

@@ -127,6 +127,15 @@ TEST_CASE("a history on which the checker gives up fails, as in a sweep") {
   CHECK(found.failure->anomalies == "not-comparable");
 }
 
+TEST_CASE("an exploration in which most schedules are inconclusive does not pass") {
+  Exploration found;
+  found.levels = {{.total = 1}, {.total = 9, .inconclusive = 5}};
+  found.schedules = 10;
+  CHECK(found.is_conclusive());
+  ++found.levels[1].inconclusive;
+  CHECK_FALSE(found.is_conclusive());
+}
+
 TEST_CASE("a schedule that leaves nothing to judge is inconclusive") {
   const Exploration killed =
       explored(tiny("g-counter", "n0 add 1", 2, {"kill"}), {.deviations = 1});
