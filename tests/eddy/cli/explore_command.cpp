@@ -151,7 +151,7 @@ int explore_command(const Arguments& args) {
       {"operations", &operations, "number of operations to generate", 1, 1000},
       {"script", &script, "run these operations instead: 'n0 broadcast 1; wait 5000; n1 read'"},
       {"deviations", &limits.deviations, "maximum number of deviations per schedule"},
-      {"window", &window_ms, "schedules deviate only in this many ms of virtual time", 1, 1e6},
+      {"window", &window_ms, "period in which deviations may occur, in ms", 1, 1e6},
       {"long-fault", &long_fault_ms, "duration of each fault, in ms", 1, 1e6},
       {"schedule", &schedule, "run and show only this schedule: 12:lost,31:killed, or regular"},
       store_flag(store_root)};

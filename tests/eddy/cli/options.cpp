@@ -40,9 +40,11 @@ std::vector<Flag> test_flags(TestOptions& test) {
        .choices = {"constant", "uniform", "exponential"}},
       {.name = "delivery",
        .variable = &test.delivery,
-       .help = "with head-of-line blocking, as in Maelstrom, or without",
+       .help = "with hol, a message in flight delays later ones, as in Maelstrom; with ideal, it "
+               "does not. Values",
        .choices = {"hol", "ideal"}},
-      {"lateness", &test.lateness_ms, "delay wake-ups at random; the 95th percentile in ms"},
+      {"lateness", &test.lateness_ms,
+       "simulate a busy machine by delaying wake-ups; the value is the 95th percentile in ms"},
       {.name = "nemesis",
        .variable = &test.faults,
        .help = "faults to inject, comma-separated",
@@ -55,9 +57,9 @@ std::vector<Flag> test_flags(TestOptions& test) {
       {"p-duplicate", &test.p_duplicate, "probability that `duplicate` repeats a message", 0, 1},
       {.name = "crash-tolerance",
        .variable = &test.crash_tolerance,
-       .help = "which data must survive a crash: what surviving nodes acknowledged or read, or "
-               "everything acknowledged. With crash-stop, the default is what the node declares, "
-               "or else durable. Values",
+       .help = "with durable, no acknowledged data may be lost; with survivors, only data on "
+               "surviving nodes must be kept. With crash-stop, the default is what the node "
+               "declares, or else durable. Values",
        .choices = {"survivors", "durable"}},
       {"availability", &test.availability,
        "minimum fraction of operations that must succeed, or `total`", 0, 1},

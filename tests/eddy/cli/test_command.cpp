@@ -216,8 +216,8 @@ int test_command(const Arguments& args) {
        .help = "name of a node; may be repeated",
        .letter = 'n'},
       {"nodes-file", &nodes_file, "file with one node name per line"},
-      {"test-count", &test_count, "run the test this many times, or until it is not valid", 1},
-      {"seeds", &limits.seeds, "simulate this many seeds, or until one fails", 1},
+      {"test-count", &test_count, "number of runs; stops at the first that does not pass", 1},
+      {"seeds", &limits.seeds, "number of seeds to simulate; stops at the first failure", 1},
       {"keep-going", &limits.keep_going, "run all --seeds, even if one fails"}};
   // Command lines for Maelstrom may contain Jepsen's options for remote machines and logging.
   std::string text;
