@@ -4,10 +4,10 @@
 [ "$(id -u)" = 0 ] || exit 77
 unset TMPDIR
 export HOME=/nonexistent
-# The second way keeps access to a build under /root.
+# The second way keeps access to a build or libraries under /root.
 for become in "setpriv --reuid=65534 --regid=65534 --clear-groups" \
   "unshare --map-user=65534 --map-group=65534"; do
   # shellcheck disable=SC2086
-  if $become test -x "$1"; then exec $become "$@"; fi
+  if $become "$1" --help >/dev/null 2>&1; then exec $become "$@"; fi
 done
 exit 77
