@@ -18,4 +18,5 @@ if [[ ! -e $directory/CTestTestfile.cmake ]]; then
 elif grep -qE '^GLOMERS_(EDDY|TESTS):BOOL=(OFF|0|NO|FALSE)' "$directory/CMakeCache.txt"; then
   cmake -B "$directory" -DGLOMERS_EDDY=ON -DGLOMERS_TESTS=ON
 fi
-cmake --build "$directory" --parallel "$(getconf _NPROCESSORS_ONLN)" --target "$@"
+# With one job more than cores, no core is left idle while the last large unit compiles.
+cmake --build "$directory" --parallel "$(($(getconf _NPROCESSORS_ONLN) + 1))" --target "$@"
