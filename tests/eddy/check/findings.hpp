@@ -111,6 +111,7 @@ inline constexpr char never_added[] = "never-add";
 inline constexpr char never_broadcast[] = "never-broadcast";
 inline constexpr char nothing_stable[] = "nothing-stable";
 inline constexpr char empty_graph[] = "empty-transaction-graph";
+inline constexpr char empty_log[] = "empty-log";
 inline constexpr char lost[] = "lost";              ///< may have the value "value"
 inline constexpr char final_read[] = "final-read";  ///< may have "value" and "least"
 inline constexpr char poll_skip[] = "poll-skip";    ///< may follow "int-"; has "key" and "skipped"

@@ -185,7 +185,8 @@ bool Results::fails_like(const Results& other) const {
 
 bool Results::is_inconclusive() const {
   static const std::set<std::string> too_little_data = {stats_check, finding_kind::nothing_stable,
-                                                        finding_kind::empty_graph};
+                                                        finding_kind::empty_graph,
+                                                        finding_kind::empty_log};
   const std::set<std::string> kinds = anomalies();
   // A custom checker may give its findings any name.
   for (const Explanation& each : explanations)

@@ -61,6 +61,7 @@ def poll(body):
         key: [[offset, log[offset]] for offset in range(first, len(log))]
         for key, first in body["offsets"].items()
         for log in [logs.get(key, [])]
+        if first < len(log)  # Maelstrom's checker gives up on a key with only empty lists
     }
     return dict(type="poll_ok", msgs=messages)
 

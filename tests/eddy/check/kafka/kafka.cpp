@@ -218,15 +218,18 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
       if (op.ok() && std::ranges::none_of(log->messages, was_polled) &&
           (!never_polled || (has_acknowledged(*log) && !has_acknowledged(*never_polled))))
         never_polled = log;
-  if (never_polled)
-    return result.set_unknown(
-        "index-out-of-bounds",
-        Sentence(
-            "polls returned only empty lists for {}{}", never_polled->name(),
-            has_acknowledged(*never_polled)
-                ? ", although messages to it had been acknowledged. Maelstrom's checker gives up."
-                : ". Leave keys without messages out of the reply."),
+  if (never_polled) {
+    const bool is_empty = !has_acknowledged(*never_polled);
+    const char* const rest =
+        is_empty ? ". Leave keys without messages out of the reply."
+                 : ", although messages to it had been acknowledged. Maelstrom's checker gives up.";
+    result.set_unknown(
+        is_empty ? finding_kind::empty_log : "never-polled",
+        Sentence("polls returned only empty lists for {}{}", never_polled->name(), rest),
         {{"key", never_polled->key}});
+    result.metrics["error"] = "index-out-of-bounds";
+    return;
+  }
   for (const KafkaOp& op : history.ops)
     for (const auto& [message, offset] : op.polls)
       if (!message->sender)

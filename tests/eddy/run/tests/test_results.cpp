@@ -264,6 +264,22 @@ TEST_CASE("a test is inconclusive only if faults explain the operations that fai
   CHECK_FALSE(is_inconclusive(partition(n1_alone), 11'000));
 }
 
+TEST_CASE("empty polls of a key are inconclusive only if no send to it was acknowledged") {
+  const auto results_after = [](const char* key) {
+    const auto json = [](const std::string& text) { return Json::parse(text); };
+    Script script = Script().fault("start-partition", n1_alone);
+    script.invoke(0, "send", json(fmt::format(R"([["send", "{}", 7]])", key)))
+        .ok(0, json(fmt::format(R"([["send", "{}", [0, 7]]])", key)));
+    script.invoke(0, "poll", json(R"([["poll"]])"))
+        .ok(0, json(key[0] == '1' ? R"([["poll", {"1": [[0, 7]], "2": []}]])"
+                                  : R"([["poll", {"2": []}]])"));
+    return Recorded("kafka", script).check();
+  };
+  CHECK(results_after("1").is_inconclusive());
+  CHECK(results_after("2").anomalies().contains("never-polled"));
+  CHECK_FALSE(results_after("2").is_inconclusive());
+}
+
 TEST_CASE("a test without operations is valid, as in Maelstrom, but not a strict one") {
   Recorded test("echo");
   CHECK(contains(format_summary(test.check()), "--strict would fail this test: no-operations"));
