@@ -263,8 +263,7 @@ ModuleState module_state(std::string_view file) {
   ModuleState state;
   bool has_local_symbols = false;
   for (const auto& [name, kind] : module_symbols(file)) {
-    has_local_symbols =
-        has_local_symbols || contains(name, "glomers_local_symbol");  // node_main.cpp
+    if (contains(name, "glomers_local_symbol")) has_local_symbols = true;  // see glomers/main.cpp
     if (kind == imported && uses_process_state(name))
       return {Needs::own_process, fmt::format("uses `{}`", demangled(name))};
     if (kind == library && is_runtime_library(name)) continue;
