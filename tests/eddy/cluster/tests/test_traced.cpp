@@ -229,6 +229,7 @@ TEST_CASE("a read that sleeps in the kernel returns the first message alone in e
 }
 
 TEST_CASE("nodes need not measure the frequency of the cycle counter") {
+  if (!std::filesystem::exists("/sys/devices/system/cpu/cpu0")) return;  // a chroot without /sys
   if (!why_not_repeatable().empty()) return;
   TracedNodes nodes(
       {"say(open('/sys/devices/system/cpu/cpu0/tsc_freq_khz').read()); time.sleep(1e9)"});
