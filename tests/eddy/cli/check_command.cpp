@@ -28,7 +28,7 @@ std::string find_history(const std::string& path) {
   for (const char* name : {"history.jsonl", "history.edn"})
     if (const auto file = std::filesystem::path(path) / name; std::filesystem::exists(file))
       return file.string();
-  throw std::invalid_argument(path + " contains neither history.jsonl nor history.edn");
+  throw UsageError(path + " contains neither history.jsonl nor history.edn");
 }
 
 History read_file_or_input(const std::string& path) {
@@ -73,7 +73,7 @@ int check_command(const Arguments& args) {
     }
     return exit_status_of(results.verdict);
   } catch (const std::exception& error) {
-    throw std::invalid_argument(fmt::format("{}: {}", name, error.what()));
+    throw UsageError(fmt::format("{}: {}", name, error.what()));
   }
 }
 
@@ -83,8 +83,8 @@ int report_command(const Arguments& args) {
   try {
     std::cout << write_report(directory).string() << '\n';
   } catch (const std::exception& error) {
-    throw std::invalid_argument(std::string(error.what()) +
-                                "; DIR must be the directory of one test, store/<workload>/<time>");
+    throw UsageError(std::string(error.what()) +
+                     "; DIR must be the directory of one test, store/<workload>/<time>");
   }
   return exit_valid;
 }

@@ -97,12 +97,12 @@ int show_schedule(const ExploredTest& test, const Schedule& schedule,
   const JobResult shown = run_job([&]() -> Json {
     try {
       run_schedule(test, schedule);
-    } catch (const std::invalid_argument& error) {  // the run has no such choice points
+    } catch (const UsageError& error) {  // the run has no such choice points
       return error.what();
     }
     return run_in_store(test, schedule, store_root);
   });
-  if (shown.value.is_string()) throw std::invalid_argument(shown.value.get<std::string>());
+  if (shown.value.is_string()) throw UsageError(shown.value.get<std::string>());
   if (shown.error.empty()) return shown.value;
   std::cout << "fails       " << shown.error << "\nagain       " << schedule_command(test, schedule)
             << '\n';

@@ -94,7 +94,7 @@ const Flag& flag_named(const std::string& word, const std::vector<Flag>& flags) 
     if (word == "--" + flag.name || (flag.letter != 0 && word == std::string{'-', flag.letter}))
       return flag;
   }
-  throw std::invalid_argument("there is no option " + word + "; see --help");
+  throw UsageError("there is no option " + word + "; see --help");
 }
 
 }  // namespace
@@ -129,8 +129,8 @@ std::string Flag::text() const {
 void Flag::set(const std::string& text) const {
   try {
     std::visit([&](auto* value) { parse(*this, text, *value); }, variable);
-  } catch (const std::invalid_argument& error) {
-    throw std::invalid_argument(fmt::format("--{}: {}", name, error.what()));
+  } catch (const UsageError& error) {
+    throw UsageError(fmt::format("--{}: {}", name, error.what()));
   }
 }
 
@@ -151,7 +151,7 @@ std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>&
     if (equals != std::string::npos)
       text = word.substr(equals + 1);
     else if (!flag.is_boolean() && ++i == words.size())
-      throw std::invalid_argument(word + " needs a value");
+      throw UsageError(word + " needs a value");
     else if (!flag.is_boolean())
       text = words[i];
     given.insert(flag.name);

@@ -29,7 +29,7 @@ struct Flag {
   /// order.
   Strings choices = {};
   char letter = 0;  ///< 'w' for -w
-  /// If set, converts each word of the value. May throw std::invalid_argument.
+  /// If set, converts each word of the value. May throw UsageError.
   std::string (*convert)(const std::string& word) = nullptr;
 
   bool is_boolean() const { return std::holds_alternative<bool*>(variable); }
@@ -37,13 +37,13 @@ struct Flag {
   Json value() const;
   /// Returns the value in command-line syntax ("0.5", "kill,pause"), or "" if it is not set.
   std::string text() const;
-  /// Sets the variable. Throws std::invalid_argument with a message for the user.
+  /// Sets the variable. Throws UsageError with a message for the user.
   void set(const std::string& text) const;
 };
 
 /// Parses a command line, sets the flags' variables, and returns the names of the flags that were
 /// given. If a flag is repeated, the last value wins, but lists are concatenated. One positional
-/// argument is allowed if `operand` is not null. Throws std::invalid_argument.
+/// argument is allowed if `operand` is not null. Throws UsageError.
 std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>& flags,
                                   std::string* operand = nullptr);
 

@@ -95,7 +95,7 @@ void check_ineffective_flags(TestOptions& options, const std::set<std::string>& 
             fmt::format("--p-{0} needs --nemesis {0}", fault));
   const auto remark = [&](const char* name, bool has_effect, const std::string& why) {
     if (given.contains(name) && !has_effect)
-      options.remarks.push_back(fmt::format("--{} does nothing {}", name, why));
+      options.notes.push_back(fmt::format("--{} does nothing {}", name, why));
   };
   const WorkloadSpec& spec = find_workload(options.workload);
   const std::string in_workload = "in the workload " + workload_name(options);

@@ -20,7 +20,7 @@ std::vector<Flag> test_flags(TestOptions& test, const Strings& names);
 std::vector<Flag> concat(std::initializer_list<std::vector<Flag>> tables);
 
 /// Handles the options that were `given` but have no effect in this test: throws
-/// std::invalid_argument for eddy's own, and adds a remark for Maelstrom's, whose command lines
+/// UsageError for eddy's own, and adds a remark for Maelstrom's, whose command lines
 /// must keep working.
 void check_ineffective_flags(TestOptions& options, const std::set<std::string>& given);
 

@@ -238,7 +238,7 @@ int test_command(const Arguments& args) {
   test.node_arguments = args.node_args;
   for (const Flag& flag : ignored)
     if (given.contains(flag.name))
-      test.remarks.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
+      test.notes.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
 
   const bool has_seeds = given.contains("seeds");
   require(!has_seeds || test.simulate, "--seeds needs --simulate");

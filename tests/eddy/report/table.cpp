@@ -28,7 +28,7 @@ Json::json_pointer path_of(const std::string& metric) {
     if (const std::string end = "-" + quantile + "-ms"; metric.ends_with(end))
       return Json::json_pointer("/latencies") / metric.substr(0, metric.size() - end.size()) /
              quantile;
-  throw std::invalid_argument(fmt::format("there is no metric '{}'", metric));
+  throw UsageError(fmt::format("there is no metric '{}'", metric));
 }
 
 std::string format_metric(const Json& number) {

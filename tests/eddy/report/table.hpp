@@ -17,7 +17,7 @@ using Limits = std::vector<Limit>;
 /// Returns a test's row: {"verdict", "why", "metrics": [{"name", "value", "limit", "kept"}],
 /// "may-repeat"}. A valid test that exceeds a limit is "over limit", or "unknown" if the machine
 /// was busy. `may-repeat` is true if the machine was busy and the test missed only time limits or
-/// its availability. Throws std::invalid_argument for an unknown metric.
+/// its availability. Throws UsageError for an unknown metric.
 Json make_row(const Json& results, const Limits& limits = {});
 
 /// Formats a row's metrics: "msgs/op 1.08 (< 30), lag-s 0.1".

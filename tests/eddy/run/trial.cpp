@@ -131,7 +131,7 @@ Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_m
 }  // namespace
 
 Strings option_notes(const TestOptions& options) {
-  Strings notes = options.remarks;
+  Strings notes = options.notes;
   if (const Strings idle = impossible_faults(options); !idle.empty())
     notes.push_back(
         fmt::format("--nemesis {} did nothing: with one node there is no link between nodes",

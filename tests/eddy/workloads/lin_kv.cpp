@@ -39,7 +39,7 @@ class LinKvGenerator {
       : node_count_(static_cast<int>(options.nodes.size())), concurrency_(options.concurrency) {
     const int group_size = 2 * node_count_;
     if (concurrency_ % group_size != 0)
-      throw std::invalid_argument(
+      throw UsageError(
           "lin-kv needs two clients for each node, or a multiple of that: --concurrency 2n");
     for (int i = 0; i < concurrency_ / group_size; ++i)
       groups_.push_back({next_key_++, group_size});

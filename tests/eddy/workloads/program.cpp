@@ -101,7 +101,7 @@ struct ProgramRequests {
 /// Converts a request body to an operation: `type` becomes its name, and the rest its value.
 Invocation invocation_of(Json body, bool is_final) {
   if (!body.is_object() || type_of(body).empty())
-    throw std::invalid_argument("a request is an object with a `type`");
+    throw UsageError("a request is an object with a `type`");
   Invocation invocation = {.f = std::string(type_of(body)), .value = nullptr, .final = is_final};
   body.erase("type");
   if (!body.empty()) invocation.value = std::move(body);
@@ -121,7 +121,7 @@ void add_request(const std::string& line, ProgramRequests& requests) {
   if (!type_of(json).empty() || (!set_up && !final))
     requests.load.push_back(invocation_of(json, false));
   else if (!requests.load.empty())
-    throw std::invalid_argument("`setup` and `final` come before the other requests");
+    throw UsageError("`setup` and `final` come before the other requests");
   else if (set_up)
     requests.set_up.push_back({body_of(invocation_of(*set_up, false)), {}});
   else
@@ -140,17 +140,17 @@ ProgramRequests read_requests(const Strings& command, std::size_t count) {
     try {
       add_request(line, requests);
     } catch (const std::exception& error) {
-      throw std::invalid_argument(fmt::format("`{}` printed line {}, {}: {}", name, number,
-                                              abbreviate(line), error.what()));
+      throw UsageError(fmt::format("`{}` printed line {}, {}: {}", name, number, abbreviate(line),
+                                   error.what()));
     }
     if (requests.set_up.size() + requests.final_operations.size() > max_other_requests)
-      throw std::invalid_argument(fmt::format(
-          "`{}` printed more than {} `setup` and `final` requests", name, max_other_requests));
+      throw UsageError(fmt::format("`{}` printed more than {} `setup` and `final` requests", name,
+                                   max_other_requests));
     return requests.load.size() < count;
   });
-  if (!failure.empty()) throw std::invalid_argument(failure);
+  if (!failure.empty()) throw UsageError(failure);
   if (requests.load.empty())
-    throw std::invalid_argument(fmt::format("`{}` printed no requests for the load", name));
+    throw UsageError(fmt::format("`{}` printed no requests for the load", name));
   return requests;
 }
 

@@ -74,7 +74,7 @@ Indices neighbours_in(const std::string& topology, std::size_t i, std::size_t n)
   if (topology == "tree" || topology == "tree2") return neighbours_in_tree(i, n, 2);
   if (topology == "tree3") return neighbours_in_tree(i, n, 3);
   if (topology == "tree4") return neighbours_in_tree(i, n, 4);
-  if (topology != "total") throw std::invalid_argument("unknown topology: " + topology);
+  if (topology != "total") throw UsageError("unknown topology: " + topology);
   Indices others;
   for (std::size_t j = 0; j < n; ++j)
     if (j != i) others.push_back(j);

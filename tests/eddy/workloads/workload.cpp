@@ -26,7 +26,7 @@ const WorkloadSpec& find_workload(const std::string& name) {
   static std::map<std::string, WorkloadSpec> programs;
   if (std::filesystem::exists(name))
     return programs.try_emplace(name, program_workload(name)).first->second;
-  throw std::invalid_argument(
+  throw UsageError(
       fmt::format("there is no workload '{}' and no such file; choose one of {}, or the path of a "
                   "custom workload",
                   name, join(workload_names(), ", ")));

@@ -20,7 +20,7 @@ TestOptions simulation_options(const std::string& workload) {
 std::string error_of(const TestOptions& options) {
   try {
     validate(options);
-  } catch (const std::invalid_argument& invalid) {
+  } catch (const UsageError& invalid) {
     return invalid.what();
   }
   return "";
@@ -74,14 +74,14 @@ TEST_CASE("the numbers of operations are written as ranges") {
     CHECK(flag.text() == text);
   }
   for (const char* text : {"", "1,", "-", "1-", "a", "1.5", "2-1", "3,3", "1 2", "999999999999"})
-    CHECK_THROWS_AS(flag.set(text), std::invalid_argument);
+    CHECK_THROWS_AS(flag.set(text), UsageError);
 }
 
 TEST_CASE("a flag is true or false") {
   TestOptions options;
   parse_flags({"--strict", "--simulate=false"}, test_flags(options));
   CHECK((options.strict && !options.simulate));
-  CHECK_THROWS_AS(parse_flags({"--strict=no"}, test_flags(options)), std::invalid_argument);
+  CHECK_THROWS_AS(parse_flags({"--strict=no"}, test_flags(options)), UsageError);
 }
 
 TEST_CASE("the words of a flag name the values of its enum") {
@@ -103,7 +103,7 @@ TEST_CASE("concurrency is a number of clients, or of clients per node") {
   options.concurrency = "2n";
   CHECK(worker_count(options) == 6);
   options.concurrency = "999999n";
-  CHECK_THROWS_AS(worker_count(options), std::invalid_argument);
+  CHECK_THROWS_AS(worker_count(options), UsageError);
 }
 
 TEST_CASE("the command that repeats a test leaves out defaults") {

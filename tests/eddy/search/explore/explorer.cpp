@@ -67,8 +67,7 @@ ExploredRun run_schedule(const ExploredTest& test, const Schedule& schedule,
     else
       run.anomalies = join(results.anomalies(), ", ");
     if (run.end != ExploredRun::End::failed && run.deviations.size() < schedule.size())
-      throw std::invalid_argument("--schedule: the run has fewer choice points than " +
-                                  to_string(schedule));
+      throw UsageError("--schedule: the run has fewer choice points than " + to_string(schedule));
   } catch (const Pruned&) {
     run.end = ExploredRun::End::pruned;
   }

@@ -49,7 +49,7 @@ struct ExploredRun : RunTrace {
   Strings notes = {};     ///< about its nodes
 };
 
-/// Runs the schedule. Throws std::invalid_argument if the run has no such choice point or
+/// Runs the schedule. Throws UsageError if the run has no such choice point or
 /// deviation.
 ExploredRun run_schedule(const ExploredTest& test, const Schedule& schedule,
                          const StateHashes* known = nullptr);

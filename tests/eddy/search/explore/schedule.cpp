@@ -49,7 +49,7 @@ Choice parse_choice(const std::string& text) {
   const auto* const found = std::ranges::find(texts, name, &DeviationText::name);
   if (colon == ':' && found != std::end(texts))
     return {point, static_cast<Deviation>(found - texts)};
-  throw std::invalid_argument(
+  throw UsageError(
       fmt::format("--schedule: '{}' is not a choice point and a deviation, such as 12:lost", text));
 }
 
@@ -139,7 +139,7 @@ ScriptedOperation parse_operation(const TestOptions& options, const ClientScript
   try {
     if (!trim(value).empty()) operation.invocation.value = parse_json(trim(value));
   } catch (const std::exception&) {
-    throw std::invalid_argument(fmt::format("--script: the value in '{}' is not JSON", text));
+    throw UsageError(fmt::format("--script: the value in '{}' is not JSON", text));
   }
   return operation;
 }
@@ -244,10 +244,10 @@ ClientScript example_script(const TestOptions& options) {
 ClientScript parse_script(const TestOptions& options, const std::string& text) {
   try {
     return parse_operations(options, text);
-  } catch (const std::invalid_argument& error) {
-    throw std::invalid_argument(
-        fmt::format("{}\nAn example for {}: --script {}", error.what(), workload_name(options),
-                    shell_quote(to_string(options, example_script(options)))));
+  } catch (const UsageError& error) {
+    throw UsageError(fmt::format("{}\nAn example for {}: --script {}", error.what(),
+                                 workload_name(options),
+                                 shell_quote(to_string(options, example_script(options)))));
   }
 }
 

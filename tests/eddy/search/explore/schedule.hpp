@@ -35,7 +35,7 @@ ClientScript example_script(const TestOptions& options);
 
 /// Parses operations such as "n0 broadcast 1; wait 5000; n1 read": a node, an operation and its
 /// value as JSON. A node's clients take turns, unless one is named: "n0/1" is the second client of
-/// n0. Throws std::invalid_argument, with an example for the workload.
+/// n0. Throws UsageError, with an example for the workload.
 ClientScript parse_script(const TestOptions& options, const std::string& text);
 std::string to_string(const TestOptions& options, const ClientScript& script);
 
@@ -83,7 +83,7 @@ using Schedule = std::vector<Choice>;
 /// "12:lost,31:killed"; "regular" for the empty schedule.
 std::string to_string(const Schedule& schedule);
 
-/// Throws std::invalid_argument.
+/// Throws UsageError.
 Schedule parse_schedule(const std::string& text);
 
 }  // namespace eddy

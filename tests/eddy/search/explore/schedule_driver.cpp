@@ -141,9 +141,8 @@ class ScheduleDriver : public TestDriver {
     if (!contains(offered, choice.deviation)) {
       Strings names;
       for (const Deviation deviation : offered) names.push_back(to_string(deviation));
-      throw std::invalid_argument(
-          fmt::format("--schedule: before {}, '{}' is not possible; choose from {}", event,
-                      to_string(choice.deviation), join(names, ", ")));
+      throw UsageError(fmt::format("--schedule: before {}, '{}' is not possible; choose from {}",
+                                   event, to_string(choice.deviation), join(names, ", ")));
     }
     trace_.deviations.push_back(
         describe(choice.deviation, event, node, test_.long_fault, sees_timers_));

@@ -77,16 +77,16 @@ TEST_CASE("schedules and scripts are written and read") {
   CHECK(parse_schedule(to_string(schedule)) == schedule);
   CHECK(parse_schedule("regular").empty());
   for (const char* wrong : {"3", "3:gone", "x:lost", "3:lost,3:lost", "4:lost,3:lost"})
-    CHECK_THROWS_AS(parse_schedule(wrong), std::invalid_argument);
+    CHECK_THROWS_AS(parse_schedule(wrong), UsageError);
 
   const std::string text = "n0 broadcast 1; wait 3000; n1 read";
   const ExploredTest test = tiny("broadcast", text, 2, {});
   CHECK(to_string(test.options, test.script) == text);
   for (const char* wrong : {"", "n7 read", "n0", "n0 broadcast {", "wait long; n0 read"})
-    CHECK_THROWS_AS(parse_script(test.options, wrong), std::invalid_argument);
+    CHECK_THROWS_AS(parse_script(test.options, wrong), UsageError);
   TestOptions one_client = test.options;
   one_client.concurrency = "1";
-  CHECK_THROWS_AS(parse_script(one_client, "n1 read"), std::invalid_argument);
+  CHECK_THROWS_AS(parse_script(one_client, "n1 read"), UsageError);
 }
 
 TEST_CASE("the result does not depend on the number of processes") {
@@ -193,8 +193,8 @@ TEST_CASE("a script may only have the operations of its workload") {
                     "--script: broadcast has no operation 'raed'\n"
                     "An example for broadcast: --script 'n0 broadcast 0; n1 broadcast 1; n0 read'");
   for (const char* wrong : {"n0 send 1", R"(n0 send [["send",1,1]])", "n0 poll", "n0 assign [1]"})
-    CHECK_THROWS_AS(tiny("kafka", wrong, 2, {}), std::invalid_argument);
-  CHECK_THROWS_AS(tiny("g-counter", "n0 add", 2, {}), std::invalid_argument);
+    CHECK_THROWS_AS(tiny("kafka", wrong, 2, {}), UsageError);
+  CHECK_THROWS_AS(tiny("g-counter", "n0 add", 2, {}), UsageError);
   CHECK_NOTHROW(tiny("kafka", R"(n0 assign ["1"]; n0 crash)", 2, {}));
 }
 
@@ -232,7 +232,7 @@ TEST_CASE("a script names a client whose turn it is not, and adds up consecutive
   CHECK(contains(text, "; n0/1 echo"));
   CHECK(parse_script(options, text).at(2).thread == 2);
   for (const char* wrong : {"n1/1 echo 1", "n0/ echo 1", "n0/x echo 1", "n0/-1 echo 1"})
-    CHECK_THROWS_AS(parse_script(options, wrong), std::invalid_argument);
+    CHECK_THROWS_AS(parse_script(options, wrong), UsageError);
   CHECK(parse_script(options, "wait 100; wait 200; n0 echo 1").at(0).wait == 300ms);
 }
 

@@ -68,7 +68,7 @@ TEST_CASE("a seed always draws the same operations") {
 }
 
 TEST_CASE("an unknown workload is refused") {
-  CHECK_THROWS_AS(find_workload("bank").make(three_nodes), std::invalid_argument);
+  CHECK_THROWS_AS(find_workload("bank").make(three_nodes), UsageError);
 }
 
 TEST_CASE("echo sends 128 different payloads") {
@@ -125,7 +125,7 @@ TEST_CASE("in lin-kv the first threads of a group read, and the others write") {
   }
   CHECK(is_about(writes, 1.0 / 3));
   CHECK_THROWS_AS(find_workload("lin-kv").make({.nodes = two_groups.nodes, .concurrency = 5}),
-                  std::invalid_argument);
+                  UsageError);
 }
 
 TEST_CASE("lin-kv moves on to a new key after many lost operations") {

@@ -61,7 +61,7 @@ TEST_CASE("neighbours are in Maelstrom's order") {
 
 TEST_CASE("an unknown topology is refused") {
   CHECK_THROWS_AS(find_workload("broadcast").make({.nodes = {"n0"}, .topology = "ring"}),
-                  std::invalid_argument);
+                  UsageError);
 }
 
 TEST_CASE("set-up fails if the node does not accept the topology") {
