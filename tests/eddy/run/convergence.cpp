@@ -49,8 +49,8 @@ bool survivors_agree(EventLoop& loop, const Cluster& cluster, std::deque<Network
 
 }  // namespace
 
-void check_final_state(const TestContext& context, std::deque<NetworkPort>& ports, Trial& trial) {
-  const Cluster& cluster = *context.cluster;
+void check_final_state(const TrialContext& context, std::deque<NetworkPort>& ports, Trial& trial) {
+  const Cluster& cluster = context.cluster;
   const auto& requests = find_workload(trial.options.workload).convergence_requests;
   const auto has_converged = [&] {
     return survivors_agree(context.loop, cluster, ports, requests(trial.history));

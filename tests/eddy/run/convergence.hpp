@@ -12,6 +12,6 @@ namespace eddy {
 ///
 /// Nodes without heartbeats must become quiescent. Other nodes, including unknown programs, only
 /// have to converge, and need no extra time if they already agree after the final phase.
-void check_final_state(const TestContext& context, std::deque<NetworkPort>& ports, Trial& trial);
+void check_final_state(const TrialContext& context, std::deque<NetworkPort>& ports, Trial& trial);
 
 }  // namespace eddy

@@ -14,10 +14,11 @@ namespace eddy {
 /// Jepsen, an operation that finds no idle worker waits for one, and delays those after it.
 class MainPhase {
  public:
-  MainPhase(const TestOptions& options, const TestContext& context, Workers& workers, Random random)
+  MainPhase(const TestOptions& options, const TrialContext& context, Workers& workers,
+            Random random)
       : options_(options),
         loop_(context.loop),
-        cluster_(*context.cluster),
+        cluster_(context.cluster),
         workers_(workers),
         random_(random) {
     Workload& workload = context.workload;

@@ -154,7 +154,7 @@ std::vector<FaultSpan> effective_faults(const Trial& trial) {
   return faults;
 }
 
-Results check_test(const Trial& trial) {
+Results check_trial(const Trial& trial) {
   const TestOptions& options = trial.options;
   const History& history = trial.history;
   const Checker& checker = find_workload(options.workload).checker;

@@ -31,7 +31,7 @@ struct Trial {
   std::optional<std::int64_t> first_final;  ///< the index at which the final operations begin
 
   bool nodes_started = false;  ///< all nodes have replied to `init`
-  bool was_explored = false;   ///< a TestDriver ran it, so the history may lack some faults
+  bool was_explored = false;   ///< a TrialDriver ran it, so the history may lack some faults
   Time began{0};               ///< the event loop's time at time 0 of the history
   Time main_phase{0};          ///< how long the load lasted
   Time lag{0};                 ///< EventLoop::lag() since the first operation
@@ -50,7 +50,7 @@ struct Trial {
 std::vector<FaultSpan> effective_faults(const Trial& trial);
 
 /// Checks a trial that ran to completion.
-Results check_test(const Trial& trial);
+Results check_trial(const Trial& trial);
 
 /// Returns the results of a test that was aborted by an error.
 Results results_of_error(const TestOptions& options, const std::string& error);

@@ -76,15 +76,15 @@ void NetworkPort::finish(std::int64_t msg_id, RpcResult result) {
   call.mapped().callback(std::move(result));
 }
 
-std::string TestContext::client_of_process(std::int64_t process) const {
+std::string TrialContext::client_of_process(std::int64_t process) const {
   return fmt::format("c{}", 1 + process + (process < concurrency ? 0 : node_count));
 }
 
-std::string TestContext::set_up_client(std::size_t node) const {
+std::string TrialContext::set_up_client(std::size_t node) const {
   return fmt::format("c{}", 1 + static_cast<std::size_t>(concurrency) + node);
 }
 
-Worker::Worker(const TestContext& context, int thread, std::string node)
+Worker::Worker(const TrialContext& context, int thread, std::string node)
     : context_(context), process_(thread), node_(std::move(node)) {
   open_client();
 }
@@ -98,9 +98,9 @@ void Worker::open_client() {
 }
 
 void Worker::fail_over() {
-  const Strings& nodes = context_.cluster->ids();
+  const Strings& nodes = context_.cluster.ids();
   auto position = static_cast<std::size_t>(std::ranges::find(nodes, node_) - nodes.begin());
-  while (context_.cluster->has_crashed(node_)) node_ = nodes[++position % nodes.size()];
+  while (context_.cluster.has_crashed(node_)) node_ = nodes[++position % nodes.size()];
   if (std::exchange(needs_client_, true)) return;
   process_ += context_.concurrency;
   // The client stays in the network, as a survivor may still reply to a forwarded request.
@@ -108,7 +108,7 @@ void Worker::fail_over() {
 }
 
 void Worker::perform(const Invocation& invocation, std::function<void()> done) {
-  if (context_.cluster && context_.cluster->has_crashed(node_)) fail_over();
+  if (context_.cluster.has_crashed(node_)) fail_over();
   // As in Jepsen, a client whose operation timed out stays until its thread begins the next one.
   if (needs_client_) open_client();
   is_idle_ = false;

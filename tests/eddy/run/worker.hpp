@@ -87,15 +87,15 @@ class Recorder {
 };
 
 /// What the workers of a test share.
-struct TestContext {
+struct TrialContext {
   EventLoop& loop;
   Network& network;
+  Cluster& cluster;
   Recorder& recorder;
   Workload& workload;
   int concurrency;
   int node_count = 0;
   StrayReplies* stray_replies = nullptr;
-  const Cluster* cluster = nullptr;  ///< null only in unit tests
 
   // Clients' names are a `c` and a number without leading zeros, as in Maelstrom. c0 sends `init`.
   // Then come the first client of each thread, the set-up client of each node, and all later ones.
@@ -109,7 +109,7 @@ struct TestContext {
 /// crashes permanently, it continues as a new process with the next node that is alive.
 class Worker {
  public:
-  Worker(const TestContext& context, int thread, std::string node);
+  Worker(const TrialContext& context, int thread, std::string node);
 
   /// Begins an operation. The worker must be idle.
   void perform(const Invocation& invocation, std::function<void()> done);
@@ -124,7 +124,7 @@ class Worker {
   void complete(Completion completion);
   Op make_op(OpType type, Json value) const;
 
-  TestContext context_;
+  TrialContext context_;
   std::int64_t process_;
   std::string node_;
   std::string client_id_;

@@ -223,9 +223,9 @@ Workload make_kafka(const WorkloadOptions& options) {
 /// A client can poll only after an assign.
 ScriptGenerator kafka_script() {
   return [last = 0, assigned = std::set<int>()](const ScriptTurn& turn, Random&) mutable {
-    if (!turn.writes && assigned.contains(turn.thread)) return poll_invocation();
-    if (turn.writes || turn.is_last_of_thread) return send_invocation("0", ++last);
-    assigned.insert(turn.thread);
+    if (!turn.writes && assigned.contains(turn.worker)) return poll_invocation();
+    if (turn.writes || turn.is_last_of_worker) return send_invocation("0", ++last);
+    assigned.insert(turn.worker);
     return Invocation{"assign", Json::array({"0"})};
   };
 }

@@ -32,7 +32,7 @@ struct Recorded : Trial {
     traffic.servers.sent = 1;
   }
 
-  Results check() const { return check_test(*this); }
+  Results check() const { return check_trial(*this); }
 };
 
 Script broadcast(Script script, int time_ms, int process, int value) {

@@ -37,8 +37,8 @@ struct RunTrace {
 
 /// Returns the driver of one schedule: the run deviates only at the schedule's choice points. A
 /// run that reaches a `known` state ends with Pruned. The arguments must outlive the driver.
-std::shared_ptr<TestDriver> make_driver(const ExploredTest& test, const Schedule& schedule,
-                                        RunTrace& trace, const StateHashes* known = nullptr);
+std::shared_ptr<TrialDriver> make_driver(const ExploredTest& test, const Schedule& schedule,
+                                         RunTrace& trace, const StateHashes* known = nullptr);
 
 /// One schedule, run to its end or to a known state.
 struct ExploredRun : RunTrace {

@@ -61,9 +61,9 @@ ScriptGenerator make_script_generator(const TestOptions& options, Random& final_
   const Workload workload = spec.make(workload_options(options));
   const auto step = workload.next_final ? workload.next_final(0, final_random) : std::nullopt;
   return [workload, read = step ? step->invocation.f : ""](const ScriptTurn& turn, Random& random) {
-    Invocation drawn = workload.next(turn.thread, random);
+    Invocation drawn = workload.next(turn.worker, random);
     for (int tries = 20; tries > 0 && turn.writes && !drawn.f.empty() && drawn.f == read; --tries)
-      drawn = workload.next(turn.thread, random);
+      drawn = workload.next(turn.worker, random);
     return drawn;
   };
 }

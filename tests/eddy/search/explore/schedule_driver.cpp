@@ -81,16 +81,16 @@ class StateHasher {
   Strings taken_;  ///< receivers
 };
 
-class ScheduleDriver : public TestDriver {
+class ScheduleDriver : public TrialDriver {
  public:
   ScheduleDriver(const ExploredTest& test, const Schedule& schedule, RunTrace& trace,
                  const StateHashes* known)
       : test_(test), schedule_(schedule), trace_(trace), known_(known) {}
 
-  void begin(const TestContext& context, Cluster& cluster, Workers& workers,
+  void begin(const TrialContext& context, Workers& workers,
              std::function<void()> on_over) override {
     context_ = &context;
-    cluster_ = &cluster;
+    cluster_ = &context.cluster;
     workers_ = &workers;
     on_over_ = std::move(on_over);
     context.loop.after(test_.options.time_limit(), [this] { close(); });
@@ -425,7 +425,7 @@ class ScheduleDriver : public TestDriver {
   /// long as a fault instead.
   const bool sees_timers_ = !is_traced(test_.options);
   // These are null until begin().
-  const TestContext* context_ = nullptr;
+  const TrialContext* context_ = nullptr;
   Cluster* cluster_ = nullptr;
   Workers* workers_ = nullptr;
   std::function<void()> on_over_;
@@ -449,8 +449,8 @@ class ScheduleDriver : public TestDriver {
 
 }  // namespace
 
-std::shared_ptr<TestDriver> make_driver(const ExploredTest& test, const Schedule& schedule,
-                                        RunTrace& trace, const StateHashes* known) {
+std::shared_ptr<TrialDriver> make_driver(const ExploredTest& test, const Schedule& schedule,
+                                         RunTrace& trace, const StateHashes* known) {
   return std::make_shared<ScheduleDriver>(test, schedule, trace, known);
 }
 
