@@ -5,6 +5,7 @@
 
 #include "glomers/ensure.hpp"
 #include "tests/eddy/check/history.hpp"
+#include "tests/eddy/check/edn.hpp"
 
 using namespace eddy;
 

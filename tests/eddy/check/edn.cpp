@@ -1,10 +1,8 @@
-// Parses Maelstrom's EDN files. Declared in history.hpp.
+#include "tests/eddy/check/edn.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <utility>
-
-#include "tests/eddy/check/history.hpp"
 
 namespace eddy {
 namespace {

@@ -1,10 +1,9 @@
-// Turns findings into explanations for people. Declared in results.hpp.
+#include "tests/eddy/check/explanations.hpp"
 
 #include <algorithm>
 #include <limits>
 
 #include "tests/eddy/check/faults.hpp"
-#include "tests/eddy/check/results.hpp"
 
 namespace eddy {
 namespace {
@@ -44,7 +43,7 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
   const auto add = [&](const std::string& source, const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)
       for (const Finding& finding : findings)
-        if (!finding.is_strict_only() || source == possible_cause ||
+        if (!finding.is_strict_only() || source == causes_source ||
             kind == finding_kind::mismatched_reply || garbage.contains(kind))
           all.push_back({finding, source});
   };
@@ -54,14 +53,14 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
       if (result.verdict() == verdict) add(source, result);
   }
   if (all.empty()) return all;
-  add(possible_cause, causes_in(history));
+  add(causes_source, causes_in(history));
   if (const auto late = results.other_checks.find(late_replies_check);
       late != results.other_checks.end() && late->second.verdict() == Verdict::valid)
-    add(possible_cause, late->second);
+    add(causes_source, late->second);
   const auto rank = [&](const Explanation& each) {
     const bool is_cause = each.kind == finding_kind::mismatched_reply ||
                           each.kind == finding_kind::silenced || each.kind == malformed_reply ||
-                          each.source == possible_cause;
+                          each.source == causes_source;
     return is_cause ? 0 : garbage.contains(each.kind) ? 1 : 2;
   };
   std::ranges::stable_sort(all, {}, rank);

@@ -107,16 +107,4 @@ const Op* find_op(const History& history, std::int64_t index);
 /// Formats a time as "1.204 s".
 std::string format_seconds(std::int64_t time_ns);
 
-/// Reads an EDN value, such as Maelstrom's results.edn, as JSON. Keywords and symbols become
-/// strings, without their leading colon and trailing question mark. All map keys become strings.
-/// Lists, vectors and sets become arrays. Tags are dropped. Throws HistoryError.
-Json read_edn(std::string_view text);
-
-/// Whether the text of a history is Maelstrom's history.edn rather than JSON.
-bool is_edn_history(std::string_view text);
-
-/// Converts a history.edn to a history.jsonl, and numbers ops without an index. Throws
-/// HistoryError.
-std::string edn_to_jsonl(std::string_view edn_history);
-
 }  // namespace eddy

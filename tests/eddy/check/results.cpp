@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/explanations.hpp"
 
 namespace eddy {
 namespace {
@@ -167,13 +168,13 @@ Results check_history(const Checker& checker, const History& history, const Chec
 std::set<std::string> Results::anomalies() const {
   std::set<std::string> kinds;
   for (const Explanation& each : explanations)
-    if (each.source != possible_cause) kinds.insert(each.kind);
+    if (each.source != causes_source) kinds.insert(each.kind);
   return kinds;
 }
 
 std::string Results::first_anomaly() const {
   for (const Explanation& explanation : explanations)
-    if (explanation.source != possible_cause) return explanation.kind;
+    if (explanation.source != causes_source) return explanation.kind;
   return "";
 }
 

@@ -41,7 +41,7 @@ double achieved_rate(const History& history, Time main_phase);
 
 /// A finding, with context from the history and the messages.
 struct Explanation : Finding {
-  std::string source;  ///< workload_check, possible_cause or a key of Results::other_checks
+  std::string source;  ///< workload_check, causes_source or a key of Results::other_checks
   std::optional<std::int64_t> time_ns = {};  ///< the time of the first operation
   Strings evidence = {};                     ///< "1.204 s: c4 of n0, write [3,5], ok"
   std::string active_faults = {};            ///< describes the faults that affected its nodes
@@ -54,7 +54,7 @@ inline constexpr char workload_check[] = "workload";
 inline constexpr char stats_check[] = "stats";  ///< also the kind of its findings
 inline constexpr char availability_check[] = "availability";
 inline constexpr char late_replies_check[] = "late-replies";
-inline constexpr char possible_cause[] = "causes";  ///< may explain anomalies, but is not one
+inline constexpr char causes_source[] = "causes";  ///< may explain anomalies, but is not one
 
 using ChecksByName = std::map<std::string, CheckResult>;
 
@@ -108,24 +108,5 @@ CheckResult check_replies(const History& history);
 /// Requires each node to complete a final operation, because its final state is unknown otherwise.
 /// An operation is final if it is marked as such, or was invoked after `load_end`.
 void check_final_ops(const History& history, Time load_end, CheckResult& result);
-
-// Explanations.
-
-/// Returns the findings of all failed checks: possible causes first, then the workload's findings,
-/// then the others. Findings with the same kind, nodes and faults are merged.
-std::vector<Explanation> explain(const History& history, const Results& results);
-
-/// Counts the errors of the operations named `f`, or of all if `f` is empty, and quotes the first:
-/// "2 crash, 1 net-timeout. The first was the read of c1 of n0: \"no handler for read\"."
-Sentence summarize_errors(const History& history, const std::string& f);
-
-/// Returns one line: the error that ended the test, or the first explanation and the other kinds.
-std::string failure_summary(const Results& results);
-
-/// Formats an explanation for the terminal: its cause, text, evidence and active faults.
-Strings format_explanation(const Explanation& explanation);
-
-/// Returns a note for each kind of finding that only --strict would count.
-std::map<std::string, std::string> strict_only_notes(const Results& results);
 
 }  // namespace eddy

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iostream>
 
+#include "tests/eddy/check/edn.hpp"
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/report/report.hpp"

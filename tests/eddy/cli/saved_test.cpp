@@ -4,6 +4,7 @@
 
 #include <iostream>
 
+#include "tests/eddy/check/explanations.hpp"
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/progress_line.hpp"

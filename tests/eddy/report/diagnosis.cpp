@@ -263,7 +263,7 @@ void add_timeouts(const MessageLog& log, Trial& trial) {
   std::vector<Explanation>& explanations = trial.results.explanations;
   const bool are_frequent = 10 * timeouts.size() >= totals[first.f];
   explanations.insert(are_frequent ? explanations.begin() : explanations.end(),
-                      {{"unanswered", text + '.', {first.index}, {first.node}}, possible_cause});
+                      {{"unanswered", text + '.', {first.index}, {first.node}}, causes_source});
 }
 
 }  // namespace
@@ -274,7 +274,7 @@ void add_causes(const MessageLog& log, Trial& trial) {
   if (nodes_share_nothing(trial)) {
     const char* const text =
         "nodes sent nothing to each other or to services, so each has only its own data.";
-    explanations.insert(explanations.begin(), {{"alone", text, {}, all_nodes}, possible_cause});
+    explanations.insert(explanations.begin(), {{"alone", text, {}, all_nodes}, causes_source});
   }
   add_timeouts(log, trial);
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "tests/eddy/check/explanations.hpp"
+
 namespace eddy {
 namespace {
 

@@ -42,7 +42,7 @@ bool only_unavailable(const Json& results) {
   std::set<Json> parts;
   for (const Json& each : results.value("explanations", Json::array()))
     parts.insert(each.value("part", ""));
-  parts.erase(possible_cause);
+  parts.erase(causes_source);
   return parts == std::set<Json>{availability_check};
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "tests/eddy/check/explanations.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 namespace eddy {

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "tests/eddy/check/explanations.hpp"
 #include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/run/run.hpp"
