@@ -5,21 +5,8 @@
 namespace eddy {
 namespace {
 
-/// Returns a function that assigns the effect to each node in the value, or to all nodes if the
-/// value is a probability.
-auto uniform_effect(const char* effect) {
-  return [effect](const Json& value) {
-    Effects effects;
-    if (value.is_number()) effects[""] = effect;
-    for (const auto& [key, item] : value.items())
-      if (value.is_object() || item.is_string())
-        effects[value.is_object() ? key : item.get<std::string>()] = effect;
-    return effects;
-  };
-}
-
-Effects effects_of_cut(const Json& value) {
-  if (!value.contains("cut")) return {{"", ""}};  // Maelstrom's own format
+Effects effects_of_cut(const Json& value, const char* suffix) {
+  if (!value.contains("cut")) return {{"", suffix}};  // Maelstrom's own format
   const auto cut = value["cut"].get<Cut>();
   std::map<std::string, std::map<std::string, std::set<std::string>>> others;  // by node and effect
   for (const auto& [from, to] : cut) {
@@ -31,38 +18,42 @@ Effects effects_of_cut(const Json& value) {
   for (const auto& [node, by_effect] : others) {
     Strings parts;
     for (const auto& [effect, names] : by_effect) parts.push_back(effect + ' ' + join(names, " "));
-    effects[node] = join(parts, ", ");
+    effects[node] = join(parts, ", ") + suffix;
   }
   return effects;
 }
 
-Effects effects_of_stall(const Json& value) {
-  Effects effects = effects_of_cut(value);
-  for (auto& [node, effect] : effects) effect += " (stalled)";
+/// `value` describes the fault: a cut, a probability, or the affected nodes as a list or as keys.
+Effects effects_of(const FaultKind& kind, const Json& value) {
+  if (kind.effect.empty())
+    return effects_of_cut(value, kind.id == FaultId::stall ? " (stalled)" : "");
+  if (value.is_number() || kind.id == FaultId::services) return {{"", kind.effect}};
+  Effects effects;
+  for (const auto& [key, item] : value.items())
+    if (value.is_object() || item.is_string())
+      effects[value.is_object() ? key : item.get<std::string>()] = kind.effect;
   return effects;
 }
 
+/// In the order of FaultId.
 const std::vector<FaultKind>& fault_kinds() {
   using enum FaultKind::Trait;
   static const std::vector<FaultKind> kinds = {
-      {"partition", effects_of_cut, between_nodes},
-      {"one-way", effects_of_cut, between_nodes},
-      {"stall", effects_of_stall, between_nodes},
-      {"loss", uniform_effect("on links that lose messages")},
-      {"duplicate", uniform_effect("on links that duplicate messages"), between_nodes},
-      {"reorder", uniform_effect("on links that reorder messages")},
-      {"hold", uniform_effect("on links that hold back messages"), between_nodes},
-      {"slow", uniform_effect("on slow links")},
-      {"services",
-       [](const Json&) {
-         return Effects{{"", "using faulty services"}};
-       }},
-      {"pause", uniform_effect("paused"), stops, "pause", "resume"},
-      {"kill", uniform_effect("dead"), stops | kills, "kill", "start"},
-      {"skew", uniform_effect("on a skewed clock"), simulated},
-      {"power-failure", uniform_effect("without power"),
+      {FaultId::partition, "partition", "", between_nodes},
+      {FaultId::one_way, "one-way", "", between_nodes},
+      {FaultId::stall, "stall", "", between_nodes},
+      {FaultId::loss, "loss", "on links that lose messages"},
+      {FaultId::duplicate, "duplicate", "on links that duplicate messages", between_nodes},
+      {FaultId::reorder, "reorder", "on links that reorder messages"},
+      {FaultId::hold, "hold", "on links that hold back messages", between_nodes},
+      {FaultId::slow, "slow", "on slow links"},
+      {FaultId::services, "services", "using faulty services"},
+      {FaultId::pause, "pause", "paused", stops, "pause", "resume"},
+      {FaultId::kill, "kill", "dead", stops | kills, "kill", "start"},
+      {FaultId::skew, "skew", "on a skewed clock", simulated},
+      {FaultId::power_failure, "power-failure", "without power",
        stops | kills | loses_unsynced | simulated},
-      {"crash-stop", uniform_effect("dead"), stops | kills | permanent, "crash-stop"}};
+      {FaultId::crash_stop, "crash-stop", "dead", stops | kills | permanent, "crash-stop"}};
   return kinds;
 }
 
@@ -72,6 +63,10 @@ Strings fault_names() {
   Strings names;
   for (const FaultKind& kind : fault_kinds()) names.push_back(kind.name);
   return names;
+}
+
+const FaultKind& fault_kind(FaultId id) {
+  return fault_kinds()[static_cast<std::size_t>(id)];
 }
 
 const FaultKind& fault_kind(const std::string& name) {
@@ -117,7 +112,7 @@ std::vector<FaultSpan> fault_spans(const History& history) {
     if (span->second == spans.size()) spans.push_back({kind, op.time_ns});
     spans[span->second].value = op.value;
   }
-  for (FaultSpan& span : spans) span.effects = span.kind->effects(span.value);
+  for (FaultSpan& span : spans) span.effects = effects_of(*span.kind, span.value);
   return spans;
 }
 

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <limits>
 #include <map>
 #include <set>
@@ -22,6 +21,23 @@ using Cut = std::set<std::pair<std::string, std::string>>;
 /// "" stands for all nodes.
 using Effects = std::map<std::string, std::string>;
 
+enum class FaultId {
+  partition,
+  one_way,
+  stall,
+  loss,
+  duplicate,
+  reorder,
+  hold,
+  slow,
+  services,
+  pause,
+  kill,
+  skew,
+  power_failure,
+  crash_stop,
+};
+
 /// A kind of fault, and how a history records it.
 struct FaultKind {
   enum Trait {
@@ -33,8 +49,9 @@ struct FaultKind {
     permanent = 32       ///< never ends
   };
 
-  std::string name;  ///< the name for --nemesis
-  std::function<Effects(const Json& value)> effects;
+  FaultId id;
+  std::string name;    ///< the name for --nemesis
+  std::string effect;  ///< as in Effects; empty if the fault cuts links
   int traits = 0;
   std::string begin_f = "start-" + name;  ///< the nemesis's ops that start and end it
   std::string end_f = "stop-" + name;
@@ -45,6 +62,7 @@ struct FaultKind {
 /// Returns the names of all faults, in the order in which --help lists them.
 Strings fault_names();
 
+const FaultKind& fault_kind(FaultId id);
 /// Throws std::invalid_argument if the name is unknown.
 const FaultKind& fault_kind(const std::string& name);
 

@@ -190,22 +190,22 @@ Fault skew_clocks(const FaultTarget& target, Random& random) {
 }  // namespace
 
 Fault inject(const FaultKind& kind, const FaultTarget& target, Random& random) {
-  static const std::map<std::string, Fault (*)(const FaultTarget&, Random&)> injectors = {
-      {"partition", cut_links<draw_partition, partition_around>},
-      {"one-way", cut_links<draw_one_way, one_way_around>},
-      {"stall", stall_links},
-      {"loss", lose_messages},
-      {"duplicate", duplicate_messages},
-      {"reorder", reorder_messages},
-      {"hold", hold_messages},
-      {"slow", slow_down},
-      {"services", disturb_services},
-      {"pause", pause_nodes},
-      {"kill", kill_nodes},
-      {"skew", skew_clocks},
-      {"power-failure", cut_power},
-      {"crash-stop", crash_node}};
-  return injectors.at(kind.name)(target, random);
+  static const std::map<FaultId, Fault (*)(const FaultTarget&, Random&)> injectors = {
+      {FaultId::partition, cut_links<draw_partition, partition_around>},
+      {FaultId::one_way, cut_links<draw_one_way, one_way_around>},
+      {FaultId::stall, stall_links},
+      {FaultId::loss, lose_messages},
+      {FaultId::duplicate, duplicate_messages},
+      {FaultId::reorder, reorder_messages},
+      {FaultId::hold, hold_messages},
+      {FaultId::slow, slow_down},
+      {FaultId::services, disturb_services},
+      {FaultId::pause, pause_nodes},
+      {FaultId::kill, kill_nodes},
+      {FaultId::skew, skew_clocks},
+      {FaultId::power_failure, cut_power},
+      {FaultId::crash_stop, crash_node}};
+  return injectors.at(kind.id)(target, random);
 }
 
 Partition draw_partition(const Nodes& nodes, Random& random) {
@@ -347,7 +347,7 @@ void TargetedNemesis::restart_witness(const std::string& witness, const std::str
   if (kill == faults_.end()) return;
   begin_after(*kill, witness, Time(0), 1ms);
   for (TargetedFault& fault : faults_)
-    if (fault.kind.name == "pause" && !fault.heal)
+    if (fault.kind.id == FaultId::pause && !fault.heal)
       begin_after(fault, origin, Time(0), draw_duration(fault));
 }
 
@@ -390,7 +390,7 @@ void TargetedNemesis::begin(TargetedFault& fault, const std::string& victim, Tim
     reset(fault);
     wait(fault);
   });
-  if (fault.kind.name == "pause" && !victim.empty() && fault.random.chance(0.8))
+  if (fault.kind.id == FaultId::pause && !victim.empty() && fault.random.chance(0.8))
     isolate(victim, duration);
 }
 

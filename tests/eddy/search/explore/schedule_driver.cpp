@@ -300,7 +300,7 @@ class ScheduleDriver : public TrialDriver {
 
   void stop(Deviation fault, const std::string& node) {
     const bool pauses = fault == Deviation::paused;
-    const FaultKind& kind = fault_kind(pauses ? "pause" : "kill");
+    const FaultKind& kind = fault_kind(pauses ? FaultId::pause : FaultId::kill);
     stopped_[node] = &kind;
     if (pauses)
       cluster_->pause(node);
@@ -337,7 +337,7 @@ class ScheduleDriver : public TrialDriver {
   }
 
   void crash(const std::string& node) {
-    const FaultKind& kind = fault_kind("crash-stop");
+    const FaultKind& kind = fault_kind(FaultId::crash_stop);
     stopped_[node] = &kind;
     cluster_->crash(node);
     hasher_.add(node, kind.begin_f, context_->loop.now());
