@@ -55,9 +55,8 @@ bool step_matches(const Json& reply, const Json& request) {
 /// Returns a phrase to append to the client's name if the reply does not match the request, or "".
 std::string mismatch(const Op& request, const Op& reply) {
   if (reply.type != OpType::ok) return "";
-  if (!reply.unrequested.empty())
-    return fmt::format(" received the keys {}, which it had not requested.",
-                       short_json(reply.unrequested));
+  if (const Json* keys = find_ptr(reply.extra, "unrequested"); keys && !keys->empty())
+    return fmt::format(" received the keys {}, which it had not requested.", short_json(*keys));
   if (reply.f != "txn" || !request.value.is_array()) return "";
   const Json& requested = request.value;
   const Json& got = reply.value;

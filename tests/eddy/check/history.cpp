@@ -32,12 +32,6 @@ std::int64_t time_field(const Json& json) {
   return time_ns;
 }
 
-bool flag(const Json& json, const char* name) {
-  const Json value = json.value(name, Json());
-  if (!value.is_null() && !value.is_boolean()) reject(name, "true or false", value);
-  return value == true;
-}
-
 OpType type_field(const Json& json) {
   const Json& value = field(json, "type");
   for (const OpType type : {OpType::invoke, OpType::ok, OpType::fail, OpType::info})
@@ -70,10 +64,8 @@ Json to_json(const Op& op) {
                {"f", op.f},         {"process", op.process}, {"value", op.value}};
   if (op.process == nemesis_process) json["process"] = "nemesis";
   if (op.final) json["final"] = true;
-  if (op.seek_to_beginning) json["seek-to-beginning"] = true;
   if (!op.error.is_null()) json["error"] = op.error;
-  if (!op.committed.is_null()) json["committed"] = op.committed;
-  if (!op.unrequested.is_null()) json["unrequested"] = op.unrequested;
+  if (!op.extra.is_null()) json.update(op.extra);
   return json;
 }
 
@@ -88,11 +80,14 @@ Op op_from_json(const Json& json) {
   if (!is_text(f)) reject("f", "a string", f);
   op.f = f.get<std::string>();
   op.value = json.value("value", Json());
-  op.final = flag(json, "final");
-  op.seek_to_beginning = flag(json, "seek-to-beginning");
+  const Json final = json.value("final", Json());
+  if (!final.is_null() && !final.is_boolean()) reject("final", "true or false", final);
+  op.final = final == true;
   op.error = json.value("error", Json());
-  op.committed = json.value("committed", Json());
-  op.unrequested = json.value("unrequested", Json());
+  static const Strings common = {"index", "time",  "type",  "process",
+                                 "f",     "value", "final", "error"};
+  for (const auto& [name, value] : json.items())
+    if (!contains(common, name)) op.extra[name] = value;
   return op;
 }
 

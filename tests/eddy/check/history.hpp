@@ -40,10 +40,8 @@ struct Op {
   std::string f;
   Json value;
   bool final = false;
-  bool seek_to_beginning = false;
-  Json error = nullptr;        ///< in any form; null if there is none
-  Json committed = nullptr;    ///< kafka's assign: committed offsets by key, as the node sent them
-  Json unrequested = nullptr;  ///< kafka's poll: keys in the reply that were not requested
+  Json error = nullptr;  ///< in any form; null if there is none
+  Json extra = nullptr;  ///< an object with the workload's own fields; null if there are none
   // The client and its node are known only during a test, and are not serialized.
   std::string client = {};  ///< "c4"
   std::string node = {};    ///< "n0"

@@ -129,7 +129,7 @@ Op Worker::make_op(OpType type, Json value) const {
           .f = invocation_.f,
           .value = std::move(value),
           .final = invocation_.final,
-          .seek_to_beginning = invocation_.seek_to_beginning,
+          .extra = invocation_.extra,
           .client = client_id_,
           .node = node_};
 }
@@ -139,8 +139,7 @@ void Worker::complete(Completion completion) {
   op.error = std::move(completion.error);
   if (op.error == net_timeout && !port_->uncorrelated_reply().empty())
     op.error = {op.error, port_->uncorrelated_reply()};
-  op.committed = std::move(completion.committed);
-  op.unrequested = std::move(completion.unrequested);
+  if (!completion.extra.is_null()) op.extra = std::move(completion.extra);
   context_.workload.observe(context_.recorder.record(std::move(op)));
   if (completion.type == OpType::info) {
     process_ += context_.concurrency;

@@ -20,17 +20,16 @@ using glomers::RpcResult;
 struct Invocation {
   std::string f;  ///< its name in the history: "read"
   Json value = nullptr;
-  bool final = false;              ///< marked in the history as part of the final phase
-  bool seek_to_beginning = false;  ///< marked in the history; for kafka
+  bool final = false;    ///< marked in the history as part of the final phase
+  Json extra = nullptr;  ///< as in Op
 };
 
 /// The outcome of an operation.
 struct Completion {
-  OpType type = OpType::ok;    ///< ok, fail or info
-  Json value;                  ///< as the history records it
-  Json error = nullptr;        ///< in any form
-  Json committed = nullptr;    ///< as in Op
-  Json unrequested = nullptr;  ///< as in Op
+  OpType type = OpType::ok;  ///< ok, fail or info
+  Json value;                ///< as the history records it
+  Json error = nullptr;      ///< in any form
+  Json extra = nullptr;      ///< as in Op; replaces that of the invocation unless null
 };
 
 inline constexpr Time default_reply_timeout = 5s;

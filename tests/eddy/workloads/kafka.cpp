@@ -75,7 +75,7 @@ class KafkaClient {
       Completion polled = {OpType::ok, Json::array({Json::array({"poll", messages})})};
       Json commits = Json::object();
       for (const auto& [key, offset] : highest_offsets(messages)) {
-        if (!next_offsets_.contains(key)) polled.unrequested.push_back(key);
+        if (!next_offsets_.contains(key)) polled.extra["unrequested"].push_back(key);
         const bool is_last = offset == std::numeric_limits<std::int64_t>::max();
         update_max(next_offsets_, key, is_last ? offset : offset + 1);
         if (!messages[key].empty()) commits[key] = offset;
@@ -100,13 +100,13 @@ class KafkaClient {
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
   /// offset: Maelstrom's client also requests that offset, but never finds it in the reply.
   void assign(const Invocation& invocation, ClientPort& port, Done done) {
-    const auto finish = [this, keys = invocation.value, done](const Json& committed) {
+    const auto finish = [this, keys = invocation.value, done](const Json& extra) {
       Offsets assigned;
       for (const std::string key : keys) assigned[key] = next_offsets_[key];  // 0 for a new key
       next_offsets_ = assigned;
-      done({OpType::ok, keys, nullptr, committed});
+      done({OpType::ok, keys, nullptr, extra});
     };
-    if (invocation.seek_to_beginning) {
+    if (invocation.extra.contains("seek-to-beginning")) {
       next_offsets_.clear();
       return finish(nullptr);
     }
@@ -114,7 +114,9 @@ class KafkaClient {
          {{{"type", "list_committed_offsets"}, {"keys", invocation.value}},
           {"list_committed_offsets_ok", {{"offsets", offsets_by_key}}},
           OnError::always_fail},
-         done, [finish](const Json& reply) { finish(reply["offsets"]); });
+         done, [finish](const Json& reply) {
+           finish({{"committed", reply["offsets"]}});
+         });
   }
 
   Offsets next_offsets_;  ///< where the next poll begins, for each assigned key
@@ -174,8 +176,9 @@ class KafkaGenerator {
       case 0:
         return FinalStep{{"crash", nullptr}};
       case 1:
-        return FinalStep{
-            {.f = "assign", .value = keys_of(consumer.unread), .seek_to_beginning = true}};
+        return FinalStep{{.f = "assign",
+                          .value = keys_of(consumer.unread),
+                          .extra = {{"seek-to-beginning", true}}}};
       case 2:
         return FinalStep{poll_invocation()};
       default:

@@ -305,9 +305,9 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
     if (!op->ok()) continue;
     std::set<const KafkaLog*>& own = committed[op->completion->process];
     for (const KafkaRecord& polled : op->polls) own.insert(polled.message->log);
-    const Json& returned = op->completion->committed;
-    if (!returned.is_object()) continue;
-    for (const auto& [key, offset] : returned.items())
+    const Json* const returned = find_ptr(op->completion->extra, "committed");
+    if (!returned || !returned->is_object()) continue;
+    for (const auto& [key, offset] : returned->items())
       if (all_known && (!highest.contains(key) || offset > highest[key]))
         result.add_strict_only(
             "never-committed",
@@ -316,7 +316,7 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
                 op->client(), short_json(offset), abbreviate(key)),
             {{"key", key}});
     for (const KafkaLog* log : op->assigned)
-      if (own.contains(log) && !returned.contains(log->key))
+      if (own.contains(log) && !returned->contains(log->key))
         result.add_strict_only(
             "forgotten-commit",
             Sentence("{} got no committed offset of {}, although it had committed one.",

@@ -106,7 +106,7 @@ TEST_CASE("a history that Maelstrom's checker cannot judge is unknown") {
 TEST_CASE("what Maelstrom's checker for kafka overlooks is strict-only") {
   const auto overlooked = [](const std::string& text, const Json& committed = nullptr) {
     History history = log_history(text);
-    history.back().committed = committed;
+    history.back().extra["committed"] = committed;
     return strict_only_kinds(check(find_checker("kafka"), history));
   };
   using Kinds = std::vector<std::string>;

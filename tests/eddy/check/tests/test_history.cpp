@@ -34,9 +34,9 @@ const std::string good_line =
 TEST_CASE("a history is the same after writing and reading") {
   History history =
       Script().invoke(0, "read").ok(0, {1, "a", {{"k", 2.5}}}).final().fault("kill").history();
-  history[0].seek_to_beginning = true;
+  history[0].extra["seek-to-beginning"] = true;
   history[0].value = parse_json("[1800000000000000000001]");
-  history[1].unrequested = {"j"};
+  history[1].extra["unrequested"] = {"j"};
   history[2].error = {"e", 1};
   const std::string text = to_jsonl(history);
   CHECK(contains(text, "[1800000000000000000001]"));

@@ -44,7 +44,9 @@ bool assigns_unread_keys(const Workload& workload) {
 struct Consumer {
   Completion assign(const Json& keys, bool from_beginning = false) {
     port.reply({{"type", "list_committed_offsets_ok"}, {"offsets", {{"7", 20}}}});
-    return run(client, port, {.f = "assign", .value = keys, .seek_to_beginning = from_beginning});
+    Invocation invocation = {"assign", keys};
+    if (from_beginning) invocation.extra["seek-to-beginning"] = true;
+    return run(client, port, invocation);
   }
 
   Completion poll(const char* messages) {
@@ -108,7 +110,7 @@ TEST_CASE("in the final phase each thread reads all keys from the beginning to t
     const Invocation assign = workload.next_final(thread, random)->invocation;
     CHECK(assign.f == "assign");
     CHECK(assign.value == Json({"9", "10"}));
-    CHECK(assign.seek_to_beginning);
+    CHECK(assign.extra.at("seek-to-beginning") == true);
     CHECK(workload.next_final(thread, random)->pause == 0s);
   }
   const auto poll = workload.next_final(1, random);
@@ -155,7 +157,7 @@ TEST_CASE("a key keeps its position while it is assigned") {
 TEST_CASE("a poll reports keys that it did not request") {
   Consumer consumer;
   consumer.assign({"k"});
-  CHECK(consumer.poll(R"({"k":[],"j":[[0,1]]})").unrequested == Json({"j"}));
+  CHECK(consumer.poll(R"({"k":[],"j":[[0,1]]})").extra.at("unrequested") == Json({"j"}));
 }
 
 TEST_CASE("a poll ends as its commit does") {
