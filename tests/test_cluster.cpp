@@ -24,9 +24,8 @@ const Program& solution(const std::string& challenge) {
 
 TestCluster::TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed)
     : random_(seed),
-      scheduler_(std::make_shared<eddy::RandomScheduler>(random_.split(), eddy::Latency{1ms},
-                                                         Time(0), eddy::Latency{})),
-      network_(loop_, scheduler_, eddy::Network::Delivery::ideal),
+      network_(loop_, random_.split(),
+               {.latency = {1ms}, .delivery = eddy::Network::Delivery::ideal}),
       cluster_(loop_, network_, node_ids(node_count),
                [&](const std::string& id, eddy::NodeHost::OnMessage on_message) {
                  return std::make_unique<eddy::InProcessHost>(loop_, random_.split(), install, id,
@@ -79,7 +78,7 @@ void TestCluster::run_for(Time span) {
 }
 
 void TestCluster::set_links(eddy::Latency latency, double fault_probability) {
-  scheduler_->set_latency(latency);
+  network_.set_latency(latency);
   network_.faults().loss = network_.faults().duplicate = fault_probability;
 }
 

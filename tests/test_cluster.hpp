@@ -79,7 +79,6 @@ class TestCluster {
 
   Random random_;
   eddy::VirtualLoop loop_;
-  std::shared_ptr<eddy::RandomScheduler> scheduler_;
   eddy::Network network_;
   eddy::Cluster cluster_;
   std::int64_t last_ask_ = 0;

@@ -11,8 +11,7 @@ namespace eddy {
 
 InProcessHost::InProcessHost(EventLoop& loop, Random random, glomers::Install install,
                              const std::string& id, const NodeLog::Options& log,
-                             OnMessage on_message, Latency lateness,
-                             std::shared_ptr<Scheduler> scheduler)
+                             OnMessage on_message, Latency lateness, Scheduler* scheduler)
     : loop_(loop),
       random_(random),
       install_(std::move(install)),
@@ -20,7 +19,7 @@ InProcessHost::InProcessHost(EventLoop& loop, Random random, glomers::Install in
       log_(id, log),
       on_message_(std::move(on_message)),
       lateness_(lateness),
-      scheduler_(std::move(scheduler)) {}
+      scheduler_(scheduler) {}
 
 void InProcessHost::start() {
   const Time step = has_started_ ? random_.between(-max_wall_clock_step, max_wall_clock_step) : 0s;

@@ -18,7 +18,7 @@ class InProcessHost : public NodeHost {
   /// `lateness` delays its timers, as on a busy machine. `scheduler` may be null.
   InProcessHost(EventLoop& loop, Random random, glomers::Install install, const std::string& id,
                 const NodeLog::Options& log, OnMessage on_message, Latency lateness = {},
-                std::shared_ptr<Scheduler> scheduler = nullptr);
+                Scheduler* scheduler = nullptr);
 
   void start() override;
   void kill() override;
@@ -42,7 +42,7 @@ class InProcessHost : public NodeHost {
   NodeLog log_;
   OnMessage on_message_;
   Latency lateness_;
-  std::shared_ptr<Scheduler> scheduler_;
+  Scheduler* scheduler_;
 
   std::unique_ptr<glomers::Node> node_;  ///< null: dead
   bool has_started_ = false;             ///< at least once

@@ -79,7 +79,7 @@ Partition one_way_around(const Nodes& order, Random& random) {
   if (kind == 0) return {"link", {{node, order[1]}}};
   Cut cut;
   for (std::size_t i = 1; i < order.size(); ++i)
-    cut.insert(kind == 1 ? LinkFaults::Link(node, order[i]) : LinkFaults::Link(order[i], node));
+    cut.insert(kind == 1 ? Link(node, order[i]) : Link(order[i], node));
   return {kind == 1 ? "mute" : "deaf", cut};
 }
 

@@ -1,5 +1,8 @@
 #include "tests/eddy/cluster/network.hpp"
 
+#include <algorithm>
+#include <utility>
+
 namespace eddy {
 
 double Traffic::messages_per_operation() const {
@@ -76,32 +79,53 @@ void Network::send(Message sent) {
   if (!involves_client) traffic_.server_bytes += text_size(message.body);
   if (to == Role::service) traffic_.services.insert(message.dest);
   report(NetworkEvent::Kind::sent, envelope);
-  if (!involves_client && scheduler_->is_lost(faults_, envelope.between_nodes))
-    return report(NetworkEvent::Kind::lost, envelope);
+  if (involves_client) return enqueue(envelope, Time(0));
+  const double loss = std::max(faults_.loss, envelope.between_nodes ? 0 : faults_.service_loss);
+  if (random_.chance(loss)) return report(NetworkEvent::Kind::lost, envelope);
   transmit(envelope);
   if (!envelope.between_nodes) return;
-  if (scheduler_->is_duplicated(faults_)) transmit(envelope);
+  if (random_.chance(faults_.duplicate)) transmit(envelope);
   if (!awaiting_request_.empty()) release_awaiting({message.dest, message.src});
 }
 
+/// Sends one copy of a message between servers.
 void Network::transmit(const Envelope& envelope) {
-  static constexpr Time max_wait_for_request = 2s;
   const Message& message = *envelope.message;
-  if (envelope.kind == Traffic::Kind::client) return enqueue(envelope, Time(0));
   if (!stalled_links_.empty() && stalled_links_.contains({message.src, message.dest}))
-    return stalled_.push_back(envelope);
-  const Holdback holdback = envelope.between_nodes ? scheduler_->holdback(faults_) : Holdback();
-  if (holdback.duration == Time(0))
-    return enqueue(envelope, scheduler_->latency(faults_, message, envelope.between_nodes));
-  loop_.after(holdback.duration, [=, this] {
-    if (!holdback.awaits_request) return enqueue(envelope, Time(0));
-    const LinkFaults::Link link = {envelope.message->src, envelope.message->dest};
+    stalled_.push_back(envelope);
+  else if (envelope.between_nodes && faults_.hold > 0 && random_.chance(faults_.hold))
+    hold_back(envelope);
+  else
+    enqueue(envelope, draw_latency(envelope));
+}
+
+Time Network::draw_latency(const Envelope& envelope) {
+  const std::string& from = envelope.message->src;
+  const std::string& to = envelope.message->dest;
+  Time latency = options_.latency.draw(random_);
+  if (faults_.slow_nodes.contains(from) || faults_.slow_nodes.contains(to) ||
+      faults_.slow_links.contains({from, to}))
+    latency = std::max<Time>(10 * latency, 20ms);
+  if (faults_.slow_services && !envelope.between_nodes) latency += random_.between(Time(0), 1s);
+  if (random_.chance(faults_.reorder)) latency += random_.between(Time(0), 1s);
+  return latency;
+}
+
+/// Delays a message by up to a few seconds. Half of the messages then also wait until the receiver
+/// sends something to their sender, so that they arrive just when a reply is expected.
+void Network::hold_back(const Envelope& envelope) {
+  static constexpr Time max_wait_for_request = 2s;
+  const Time delay = log_uniform(32ms, 4s, random_);
+  const bool awaits_request = random_.chance(0.5);
+  loop_.after(delay, [=, this] {
+    if (!awaits_request) return enqueue(envelope, Time(0));
+    const Link link = {envelope.message->src, envelope.message->dest};
     awaiting_request_[link].push_back(envelope);
     loop_.after(max_wait_for_request, [this, link] { release_awaiting(link); });
   });
 }
 
-void Network::release_awaiting(const LinkFaults::Link& link) {
+void Network::release_awaiting(const Link& link) {
   if (const auto late = awaiting_request_.extract(link))
     for (const Envelope& envelope : late.mapped()) enqueue(envelope, Time(0));
 }
@@ -123,7 +147,7 @@ void Network::take_next(Receiver& receiver, bool is_awake) {
   while (!receiver.busy && !receiver.queue.empty()) {
     const Time now = loop_.now();
     const Time due = receiver.queue.begin()->first.first;
-    if (delivery_ == Delivery::ideal && due > now) {
+    if (options_.delivery == Delivery::ideal && due > now) {
       loop_.cancel(receiver.wake_up);
       receiver.wake_up = loop_.at(due, [this, &receiver] { take_next(receiver, false); });
       return;
@@ -136,28 +160,27 @@ void Network::take_next(Receiver& receiver, bool is_awake) {
       continue;
     }
     receiver.busy = true;
-    const Time processing_delay = scheduler_->processing_delay(message, !is_awake || due > now);
-    loop_.at(std::max(due, now) + processing_delay,
+    if (scheduler_) scheduler_->on_dequeue(message);
+    Time delay = random_.between(Time(0), options_.max_processing_delay);
+    if (!is_awake || due > now) delay += options_.lateness.draw(random_);
+    loop_.at(std::max(due, now) + delay,
              [this, &receiver, envelope = std::move(envelope)] { hand_over(receiver, envelope); });
   }
 }
 
 void Network::hand_over(Receiver& receiver, const Envelope& envelope) {
+  using Action = Scheduler::Action;
   receiver.busy = false;
-  switch (scheduler_->before_delivery(*envelope.message, envelope.kind == Traffic::Kind::client)) {
-    case Scheduler::Action::hold:
-      receiver.held.push_back(envelope);
-      return take_next(receiver, true);
-    case Scheduler::Action::drop:
-      report(NetworkEvent::Kind::lost, envelope);
-      break;
-    case Scheduler::Action::duplicate:
-      deliver(receiver, envelope);
-      [[fallthrough]];
-    case Scheduler::Action::deliver:
-      deliver(receiver, envelope);
-  }
-  scheduler_->after_delivery(*envelope.message);
+  const bool involves_client = envelope.kind == Traffic::Kind::client;
+  const Action action = scheduler_ ? scheduler_->before_delivery(*envelope.message, involves_client)
+                                   : Action::deliver;
+  if (action == Action::deliver || action == Action::duplicate) deliver(receiver, envelope);
+  if (action == Action::duplicate) deliver(receiver, envelope);
+  if (action == Action::drop) report(NetworkEvent::Kind::lost, envelope);
+  if (action == Action::hold)
+    receiver.held.push_back(envelope);
+  else if (scheduler_)
+    scheduler_->after_delivery(*envelope.message);
   take_next(receiver, true);
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+// The simulated network that connects nodes, services and clients, with its faults and statistics.
+
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -10,6 +12,8 @@
 #include <vector>
 
 #include "tests/eddy/check/json.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/latency.hpp"
 #include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
@@ -51,6 +55,32 @@ struct NetworkEvent {
   const Message& message;
 };
 
+using Link = std::pair<std::string, std::string>;  ///< from, to
+
+/// The network's active faults. Messages from and to clients are never affected.
+struct LinkFaults {
+  // Between nodes (`cut` also with services, if it names them).
+  std::multiset<Link> cut;  ///< links that lose every message; one entry per fault
+  double duplicate = 0;     ///< probability that a message arrives twice
+  double hold = 0;          ///< probability that a message is held back for up to a few seconds
+
+  // Between nodes, and between nodes and services.
+  double loss = 0;                   ///< probability that a message is lost
+  double reorder = 0;                ///< probability that a message takes up to a second longer
+  std::set<Link> slow_links;         ///< links that are ten times slower
+  std::set<std::string> slow_nodes;  ///< nodes whose links are all slow
+
+  // Between nodes and services.
+  bool slow_services = false;      ///< each message takes up to a second longer
+  bool refusing_services = false;  ///< services reply with temporarily-unavailable
+  double service_loss = 0;         ///< probability that a message is lost
+
+  void add_cut(const std::set<Link>& links) { cut.insert(links.begin(), links.end()); }
+  void remove_cut(const std::set<Link>& links) {
+    for (const Link& link : links) cut.erase(cut.find(link));
+  }
+};
+
 /// Maelstrom's network. Each receiver has a queue ordered by delivery time, and handles one message
 /// at a time.
 class Network {
@@ -79,13 +109,9 @@ class Network {
   using OnReceive = std::function<void(const Message&)>;
   using Observer = std::function<void(const NetworkEvent&)>;
 
-  Network(EventLoop& loop, Random random, Options options)
-      : Network(loop,
-                std::make_shared<RandomScheduler>(random, options.latency,
-                                                  options.max_processing_delay, options.lateness),
-                options.delivery) {}
-  Network(EventLoop& loop, std::shared_ptr<Scheduler> scheduler, Delivery delivery)
-      : loop_(loop), scheduler_(std::move(scheduler)), delivery_(delivery) {}
+  /// `scheduler` may be null.
+  Network(EventLoop& loop, Random random, Options options, Scheduler* scheduler = nullptr)
+      : loop_(loop), random_(random), options_(options), scheduler_(scheduler) {}
 
   void add(const std::string& id, Role role, OnReceive on_receive);
   /// Removes a client. Later messages to it are lost, which is not an error.
@@ -112,9 +138,10 @@ class Network {
 
   /// Buffers the messages sent on these links until end_stall(), which delivers them in order, as
   /// TCP does when a link recovers.
-  void stall(std::set<LinkFaults::Link> links) { stalled_links_ = std::move(links); }
+  void stall(std::set<Link> links) { stalled_links_ = std::move(links); }
   void end_stall();
 
+  void set_latency(Latency latency) { options_.latency = latency; }
   LinkFaults& faults() { return faults_; }
   const Traffic& traffic() const { return traffic_; }
   void observe(Observer observer) { observer_ = std::move(observer); }
@@ -143,7 +170,9 @@ class Network {
   };
 
   void transmit(const Envelope& envelope);
-  void release_awaiting(const LinkFaults::Link& link);
+  Time draw_latency(const Envelope& envelope);
+  void hold_back(const Envelope& envelope);
+  void release_awaiting(const Link& link);
   void enqueue(const Envelope& envelope, Time latency);
   void requeue(Receiver& receiver, const std::vector<Envelope>& envelopes);
   void take_next(Receiver& receiver, bool is_awake);
@@ -152,15 +181,16 @@ class Network {
   void report(NetworkEvent::Kind kind, const Envelope& envelope) const;
 
   EventLoop& loop_;
-  std::shared_ptr<Scheduler> scheduler_;
-  Delivery delivery_;
+  Random random_;
+  Options options_;
+  Scheduler* scheduler_;
   LinkFaults faults_;
   Traffic traffic_;
   Observer observer_;
   std::map<std::string, Receiver> receivers_;
-  std::set<LinkFaults::Link> stalled_links_;
+  std::set<Link> stalled_links_;
   std::vector<Envelope> stalled_;
-  std::map<LinkFaults::Link, std::vector<Envelope>> awaiting_request_;  ///< see Holdback
+  std::map<Link, std::vector<Envelope>> awaiting_request_;  ///< see hold_back()
   std::uint64_t next_message_id_ = 0;
   std::uint64_t next_arrival_ = 0;
 };

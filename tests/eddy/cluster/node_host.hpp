@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "tests/eddy/check/findings.hpp"
+#include "tests/eddy/cluster/event_loop.hpp"
+#include "tests/eddy/cluster/latency.hpp"
 #include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {

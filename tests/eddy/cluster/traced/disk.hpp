@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/cluster/scheduler.hpp"
+#include "tests/eddy/cluster/latency.hpp"
 
 namespace eddy {
 

@@ -99,11 +99,6 @@ class ScheduleDriver : public TrialDriver {
 
   void observe(const NetworkEvent& event) override { hasher_.observe(event); }
 
-  // Nothing is random.
-  bool is_lost(const LinkFaults&, bool) override { return false; }
-  bool is_duplicated(const LinkFaults&) override { return false; }
-  Time latency(const LinkFaults&, const Message&, bool) override { return Time(0); }
-
  private:
   /// A message that was set aside.
   struct Held {
@@ -178,10 +173,7 @@ class ScheduleDriver : public TrialDriver {
     }
   }
 
-  Time processing_delay(const Message& message, bool) override {
-    hasher_.taken(message.dest);
-    return Time(0);
-  }
+  void on_dequeue(const Message& message) override { hasher_.taken(message.dest); }
 
   Action before_delivery(const Message& message, bool involves_client) override {
     const std::string& receiver = message.dest;
