@@ -1,16 +1,24 @@
 #include "tests/eddy/cluster/os.hpp"
 
 #include <sys/ioctl.h>
-#ifndef __APPLE__
+#include <sys/resource.h>
+#ifdef __APPLE__
+#include <crt_externs.h>
+#include <mach-o/dyld.h>
+#include <sys/event.h>
+#include <sys/syslimits.h>
+#else
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #endif
 
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <ctime>
 #include <iostream>
-#include <thread>
+#include <utility>
 
 namespace eddy {
 namespace {
@@ -54,6 +62,40 @@ void on_interrupt(int signal_number) {
 }
 
 }  // namespace
+
+void throw_errno(const std::string& what) {
+  throw std::system_error(errno, std::generic_category(), what);
+}
+
+const char* invocation_name() {
+#ifdef __APPLE__
+  return (*_NSGetArgv())[0];
+#else
+  return program_invocation_name;
+#endif
+}
+
+fs::path executable_path() {
+#ifdef __APPLE__
+  char path[PATH_MAX];
+  std::uint32_t size = sizeof path;
+  return fs::canonical(_NSGetExecutablePath(path, &size) == 0 ? path : invocation_name());
+#else
+  std::error_code error;
+  const fs::path path = fs::read_symlink("/proc/self/exe", error);
+  return error ? invocation_name() : path;  // a chroot may have no /proc
+#endif
+}
+
+void raise_open_file_limit() {
+  rlimit files = {};
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max;
+#ifdef __APPLE__
+  files.rlim_cur = std::min<rlim_t>(files.rlim_max, OPEN_MAX);  // macOS rejects more
+#endif
+  setrlimit(RLIMIT_NOFILE, &files);
+}
 
 void catch_interrupts() {
   for (const int signal_number : {SIGINT, SIGTERM, SIGHUP})
@@ -118,12 +160,44 @@ void ChildProcess::send_signal(int signal_number) const {
 int ChildProcess::terminate(Time grace_period) {
   if (status_) return *status_;
   const auto deadline = std::chrono::steady_clock::now() + grace_period;
-  for (Time pause = 20us; std::chrono::steady_clock::now() < deadline && !has_exited();
-       pause = std::min<Time>(2 * pause, 10ms))
-    std::this_thread::sleep_for(pause);
+  for (useconds_t pause_us = 20; std::chrono::steady_clock::now() < deadline && !has_exited();
+       pause_us = std::min(2 * pause_us, 10'000U))
+    usleep(pause_us);
   kill(pid_, SIGKILL);
   kill(-pid_, SIGKILL);
   return status_.emplace(wait_for_child(pid_));
+}
+
+int wait_for_child(pid_t pid, int options) {
+  int status = 0;
+  while (waitpid(pid, &status, options) < 0 && errno == EINTR) continue;
+  return status;
+}
+
+int open_process(pid_t pid) {
+#ifdef __APPLE__
+  const int events = kqueue();
+  struct kevent exit = {};
+  EV_SET(&exit, static_cast<uintptr_t>(pid), EVFILT_PROC, EV_ADD, NOTE_EXIT, 0, nullptr);
+  kevent(events, &exit, 1, nullptr, 0, nullptr);
+  return events;
+#else
+  return static_cast<int>(syscall(SYS_pidfd_open, pid, 0));
+#endif
+}
+
+Pipe make_pipe() {
+  int ends[2];
+  if (pipe(ends) != 0) throw_errno("pipe");
+  for (const int end : ends) fcntl(end, F_SETFD, FD_CLOEXEC);
+  return {ends[0], ends[1]};
+}
+
+bool read_available(int fd, std::string& text) {
+  char buffer[1 << 16];
+  const ssize_t count = read(fd, buffer, sizeof buffer);
+  if (count > 0) text.append(buffer, static_cast<std::size_t>(count));
+  return count > 0 || (count < 0 && (errno == EINTR || errno == EAGAIN));
 }
 
 int bytes_in(int fd) {
@@ -135,6 +209,13 @@ int bytes_in(int fd) {
 void read_pending(int fd, std::string& text) {
   const std::size_t size = text.size() + static_cast<std::size_t>(bytes_in(fd));
   while (text.size() < size && read_available(fd, text)) continue;
+}
+
+Strings take_lines(std::string& text) {
+  const std::size_t end = text.rfind('\n') + 1;  // 0 if there is none
+  Strings lines = split(text.substr(0, end), '\n');
+  text.erase(0, end);
+  return lines;
 }
 
 TemporaryDirectory::TemporaryDirectory() {
