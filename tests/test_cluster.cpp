@@ -3,6 +3,7 @@
 #include <stdexcept>
 
 #include "tests/eddy/cluster/in_process_host.hpp"
+#include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/services.hpp"
 
 namespace glomers {
@@ -19,7 +20,9 @@ std::vector<std::string> node_ids(std::size_t count) {
 }  // namespace
 
 const Program& solution(const std::string& challenge) {
-  return eddy::load_program(BUILD "/" + challenge + "/" + challenge);
+  const Program* const program = eddy::load_program(BUILD "/" + challenge + "/" + challenge);
+  if (!program) throw std::runtime_error("cannot load the module of " + challenge);
+  return *program;
 }
 
 TestCluster::TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed)

@@ -12,7 +12,9 @@ using namespace eddy;
 TEST_CASE("each kind of state in a module is found") {
   using enum ModuleState::Needs;
   const auto state_of = [](const std::string& probe) {
-    return cached_module_state(STATE_PROBES "/" + probe);
+    const ModuleState* const state = cached_module_state(STATE_PROBES "/" + probe);
+    REQUIRE(state);
+    return *state;
   };
   CHECK(state_of("FUNCTION_LOCAL").needs == own_copy);
   CHECK(contains(state_of("FUNCTION_LOCAL").reason, "calls"));
@@ -30,17 +32,18 @@ TEST_CASE("a module whose symbols cannot be read is assumed to have static varia
   std::ostringstream contents;
   contents << std::ifstream(STATE_PROBES "/SHARED.so").rdbuf();
   std::string file = contents.str();
-  CHECK(module_state(file.substr(0, 200)).needs == ModuleState::Needs::own_copy);
+  CHECK(analyze_module(file.substr(0, 200)).needs == ModuleState::Needs::own_copy);
   for (std::size_t at = 0; (at = file.find("local_symbol", at)) != std::string::npos;)
     file[at] = 'x';
-  CHECK(module_state(file).needs == ModuleState::Needs::own_copy);
+  CHECK(analyze_module(file).needs == ModuleState::Needs::own_copy);
 }
 
 TEST_CASE("the library and the solutions have no static variables, which slow down simulations") {
   for (const std::string workload :
        {"echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"}) {
-    const ModuleState& state = cached_module_state(solutions_directory() / workload);
-    INFO(workload << " " << state.reason << ". Make it constexpr, or see common/README.md.");
-    CHECK(state.needs == ModuleState::Needs::nothing);
+    const ModuleState* const state = cached_module_state(solutions_directory() / workload);
+    REQUIRE(state);
+    INFO(workload << " " << state->reason << ". Make it constexpr, or see common/README.md.");
+    CHECK(state->needs == ModuleState::Needs::nothing);
   }
 }

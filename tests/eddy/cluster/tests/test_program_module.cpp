@@ -26,9 +26,10 @@ struct ModuleDirectory {
 
 std::string loading_error(const std::string& bin) {
   try {
-    load_program(bin);
+    load_application(bin, {});
     return "";
   } catch (const std::invalid_argument& error) {
+    CHECK(load_program(bin) == nullptr);
     return error.what();
   }
 }
@@ -64,7 +65,7 @@ TEST_CASE("a program without a module cannot be loaded") {
   const std::string text = loading_error(directory.path / "node.py");
   CHECK(contains(text, "no " + (directory.path / "node.py.so").string() + " beside it"));
   CHECK(contains(text, "glomers_node()"));
-  CHECK_FALSE(has_module(directory.path / "node.py"));
+  CHECK_FALSE(cached_module_state(directory.path / "node.py"));
 }
 
 TEST_CASE("a node's module that was built with other headers is refused") {

@@ -1,5 +1,5 @@
-// Tiny modules for the tests of module_state(), each with one kind of state. CMake defines a macro
-// with its name.
+// Tiny modules for the tests of analyze_module(), each with one kind of state. CMake defines a
+// macro with its name.
 
 #if defined(FUNCTION_LOCAL)
 static int count() {
@@ -46,5 +46,11 @@ static int glomers_local_symbol() {
   return count();
 }
 
-extern "C"
-    __attribute__((visibility("default"))) int (*const glomers_module)() = glomers_local_symbol;
+/// The layout of glomers::ProgramModule. eddy rejects the build id, and never calls the function.
+struct Exports {
+  const char* build_id;
+  int (*function)();
+};
+
+extern "C" __attribute__((visibility("default")))
+const Exports glomers_module = {"probe", glomers_local_symbol};
