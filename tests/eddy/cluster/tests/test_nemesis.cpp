@@ -9,8 +9,8 @@ using namespace eddy;
 
 namespace {
 
-Nodes nodes(int count) {
-  Nodes ids;
+Strings nodes(int count) {
+  Strings ids;
   for (int i = 0; i < count; ++i) ids.push_back("n" + std::to_string(i));
   return ids;
 }
@@ -22,7 +22,7 @@ bool is_symmetric(const Cut& cut) {
 }
 
 /// For each node, the nodes that it can receive messages from, including itself.
-std::vector<std::set<std::string>> views(const Nodes& all, const Cut& cut) {
+std::vector<std::set<std::string>> views(const Strings& all, const Cut& cut) {
   std::vector<std::set<std::string>> result;
   for (const std::string& node : all) {
     std::set<std::string>& view = result.emplace_back();
@@ -33,7 +33,7 @@ std::vector<std::set<std::string>> views(const Nodes& all, const Cut& cut) {
 }
 
 /// Draws partitions until one has this shape.
-Cut partition_of(const std::string& shape, const Nodes& all, Random& random) {
+Cut partition_of(const std::string& shape, const Strings& all, Random& random) {
   for (;;)
     if (const Partition drawn = draw_partition(all, random); drawn.shape == shape) return drawn.cut;
 }
@@ -95,7 +95,7 @@ TEST_CASE("pause and kill affect one node, a minority, a majority or all") {
   std::map<std::size_t, int> counts;
   std::map<std::string, int> hits;
   for (int i = 0; i < 400; ++i) {
-    const Nodes targets = draw_targets(nodes(5), random);
+    const Strings targets = draw_targets(nodes(5), random);
     ++counts[targets.size()];
     for (const std::string& node : targets) ++hits[node];
   }
@@ -113,13 +113,13 @@ TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") 
   });
   loop.at(100s, [&] { cluster.start([] {}); });
   std::vector<Time> changes;
-  Nemesis nemesis(loop, Random(5), 10s, {network, cluster, 0, 0},
-                  [&](const std::string& f, const Json& value) {
-                    CHECK(f == (changes.size() % 2 == 0 ? "kill" : "start"));
-                    CHECK(value.is_array() == (f == "kill"));
-                    if (f == "kill") CHECK(cluster.all_are_up() == value.empty());
-                    changes.push_back(loop.now());
-                  });
+  const auto record = [&](const std::string& f, const Json& value) {
+    CHECK(f == (changes.size() % 2 == 0 ? "kill" : "start"));
+    CHECK(value.is_array() == (f == "kill"));
+    if (f == "kill") CHECK(cluster.all_are_up() == value.empty());
+    changes.push_back(loop.now());
+  };
+  Nemesis nemesis({loop, network, cluster, 10s, 0, 0, record}, Random(5));
   nemesis.start({"kill"});
   run_until(loop, 10'000s);
   CHECK((changes.size() > 900 && changes.size() < 1100));

@@ -30,14 +30,14 @@ std::vector<FaultSpan> targeted_faults(const std::vector<std::string>& faults, T
                                                            NodeLog::Options(), send);
                   });
   History history;
-  TargetedNemesis nemesis(loop, Random(1), interval, {network, cluster, 0.1, 0.1},
-                          [&](const std::string& f, const Json& value) {
-                            Op& op = history.emplace_back();
-                            op.process = nemesis_process;
-                            op.time_ns = loop.now().count();
-                            op.f = f;
-                            op.value = value;
-                          });
+  const auto record = [&](const std::string& f, const Json& value) {
+    Op& op = history.emplace_back();
+    op.process = nemesis_process;
+    op.time_ns = loop.now().count();
+    op.f = f;
+    op.value = value;
+  };
+  TargetedNemesis nemesis({loop, network, cluster, interval, 0.1, 0.1, record}, Random(1));
   network.observe([&](const NetworkEvent& event) { nemesis.observe(event); });
   cluster.start([&] { nemesis.start(faults); });
   loop.at(300s, [&] { loop.stop(); });

@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "tests/eddy/cluster/nemesis.hpp"
+#include "tests/eddy/cluster/injection.hpp"
 #include "tests/eddy/cluster/services.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
 
