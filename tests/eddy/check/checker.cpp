@@ -123,8 +123,7 @@ int compare_values(const Json& a, const Json& b) {
   const bool same_type = (a.is_number() && b.is_number()) || (is_text(a) && is_text(b)) ||
                          (a.is_boolean() && b.is_boolean());
   if (!same_type)
-    throw CheckerError("not-comparable",
-                       Sentence("{} and {} cannot be compared", short_json(a), short_json(b)));
+    throw CheckerError("not-comparable", Sentence("{} and {} cannot be compared", a, b));
   return a < b ? -1 : (b < a ? 1 : 0);
 }
 

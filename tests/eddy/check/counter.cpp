@@ -28,8 +28,8 @@ std::int64_t checked_add(std::int64_t a, std::int64_t b) {
 /// Returns the op's value. Throws CheckerError `error` if it is not an integer.
 std::int64_t integer_of(const Op& op, const char* error, const char* verb) {
   if (!is_integer(op.value))
-    throw CheckerError(error, Sentence("{} {} {}, which is not an integer", client_of(op), verb,
-                                       short_json(op.value)));
+    throw CheckerError(
+        error, Sentence("{} {} {}, which is not an integer", client_of(op), verb, op.value));
   if (!is_int64(op.value)) throw_overflow();
   return op.value.get<std::int64_t>();
 }
@@ -105,7 +105,7 @@ void check_all_reads(const History& history, CheckResult& result) {
       std::int64_t& own = own_adds[op.process];
       if (op.type == OpType::ok) own = saturating_add(own, delta);
     } else if (op.f == "read" && op.type == OpType::ok) {
-      const Sentence who_read("{} read {}", client_of(op), short_json(op.value));
+      const Sentence who_read("{} read {}", client_of(op), op.value);
       if (!is_integer(op.value)) {
         result.add_strict_only("non-integer-read", who_read + ".");
         continue;
@@ -151,7 +151,7 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
   check_all_reads(history, result);
   for (const Op* read : final_reads) {
     values.push_back(read->value);
-    const Sentence who_read("{} read {} at the end", client_of(*read), short_json(read->value));
+    const Sentence who_read("{} read {} at the end", client_of(*read), read->value);
     const auto value = read->value.get<std::int64_t>();
     if (std::ranges::none_of(sums,
                              [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
@@ -162,9 +162,8 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
     }
     const Op& first = *final_reads.front();
     if (read->value != first.value)
-      result.add_strict_only(
-          "final-reads-differ",
-          Sentence("{}, and {} read {}.", who_read, client_of(first), short_json(first.value)));
+      result.add_strict_only("final-reads-differ", Sentence("{}, and {} read {}.", who_read,
+                                                            client_of(first), first.value));
   }
   result.metrics = {{"error-count", errors.size()},
                     {"errors", errors},

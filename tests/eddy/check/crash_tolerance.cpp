@@ -52,8 +52,8 @@ void find_overwrite(const Op& read, const Json& key, const Json& value,
     return result.add(
         finding_kind::lost,
         Sentence("{} read {} from key {} at the end, although {} had overwritten it with {}.",
-                 client_of(read), short_json(value), short_json(key),
-                 mention(use.last_write->completion, node), short_json(use.last_written)),
+                 client_of(read), value, key, mention(use.last_write->completion, node),
+                 use.last_written),
         {{"key", key}});
   }
 }
@@ -102,7 +102,7 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
       result.add(
           "survivor-unavailable",
           Sentence("{} survived, but completed no final operation: the {} of {} ended with {}.",
-                   op->node, op->f, client_of(*op), short_json(op->error)));
+                   op->node, op->f, client_of(*op), op->error));
   }
   return result;
 }
@@ -134,7 +134,7 @@ void check_final_elements(const FinalReads& reads, CheckResult& result) {
         result.add(
             finding_kind::lost,
             Sentence("{} did not read value {}{} at the end, although {}.", client_of(*ops.back()),
-                     short_json(element), key.is_null() ? "" : " of key " + key_name(key),
+                     element, key.is_null() ? "" : " of key " + key_name(key),
                      proof_of(proof, proof.f == "read" || proof.f == "poll")),
             key.is_null() ? Json{{"value", element}} : Json{{"key", key}, {"element", element}});
       }
@@ -147,9 +147,8 @@ void check_final_sums(const FinalReads& reads, CheckResult& result) {
     const Op& read = *ops.back();
     const Op& first = *reads.by_node.begin()->second.back();
     if (read.value != first.value)
-      result.add("diverged",
-                 Sentence("{} read {} at the end, but {} read {}.", client_of(read),
-                          short_json(read.value), client_of(first), short_json(first.value)));
+      result.add("diverged", Sentence("{} read {} at the end, but {} read {}.", client_of(read),
+                                      read.value, client_of(first), first.value));
   }
 }
 
@@ -164,7 +163,7 @@ void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
     if (const Op& read = *ops.back(); highest && read.value < highest->value)
       result.add(finding_kind::lost,
                  Sentence("{} read {} at the end, although {} had read {} at {}.", client_of(read),
-                          short_json(read.value), client_of(*highest), short_json(highest->value),
+                          read.value, client_of(*highest), highest->value,
                           format_seconds(highest->time_ns)));
 }
 
@@ -178,7 +177,7 @@ void check_final_keys(const FinalReads& reads, CheckResult& result) {
     if (read->has_error("key-does-not-exist") && write != writes.end())
       result.add(finding_kind::lost,
                  Sentence("{} did not find key {} at the end, although {}.", client_of(*read),
-                          short_json(write->first), proof_of(*write->second, false)),
+                          write->first, proof_of(*write->second, false)),
                  {{"key", write->first}});
   }
 }
@@ -195,8 +194,8 @@ void check_final_registers(const FinalReads& reads, CheckResult& result) {
       if (value.is_null()) continue;
       if (!proofs.contains(key))
         proofs[key] = Sentence("{} had {} {} at {}", mention(op.completion, op.completion.node),
-                               step[0] == "r" ? "returned" : "acknowledged a write of",
-                               short_json(value), format_seconds(op.completion.time_ns));
+                               step[0] == "r" ? "returned" : "acknowledged a write of", value,
+                               format_seconds(op.completion.time_ns));
       RegisterUse& use = uses[key][op.completion.node];
       use.last_seen[value] = op.completion.index;
       if (step[0] == "r") continue;
@@ -212,16 +211,15 @@ void check_final_registers(const FinalReads& reads, CheckResult& result) {
       if (value.is_null() && proofs.contains(key))
         result.add(finding_kind::lost,
                    Sentence("{} read null from key {} at the end, although {}.", client_of(read),
-                            short_json(key), proofs[key]),
+                            key, proofs[key]),
                    {{"key", key}});
       find_overwrite(read, key, value, uses[key], result);
       const auto& [first, other] = first_reads.try_emplace(key, &read, value).first->second;
       if (value != other)
-        result.add(
-            "diverged",
-            Sentence("{} read {} from key {} at the end, but {} read {}.", client_of(read),
-                     short_json(value), short_json(key), client_of(*first), short_json(other)),
-            {{"key", key}});
+        result.add("diverged",
+                   Sentence("{} read {} from key {} at the end, but {} read {}.", client_of(read),
+                            value, key, client_of(*first), other),
+                   {{"key", key}});
     }
 }
 

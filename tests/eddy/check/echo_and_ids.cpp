@@ -45,8 +45,8 @@ Json most_frequent(const Duplicates& duplicates) {
 }
 
 void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
-  Sentence sentence("{} got the id {}, which {} had already received.", client_of(*ops[1]),
-                    short_json(id), client_of(*ops[0]));
+  Sentence sentence("{} got the id {}, which {} had already received.", client_of(*ops[1]), id,
+                    client_of(*ops[0]));
   if (ops.size() > 2) sentence += Sentence(" It was generated {} times.", ops.size());
   result.add("duplicated", sentence, {{"id", id}});
 }
@@ -62,8 +62,7 @@ CheckResult check_echo(const History& history, const CheckOptions&) {
     const std::string got = reply.type == OpType::ok ? short_json(echoed)
                             : reply.error.is_null()  ? "an error"
                                                      : "the error " + short_json(reply.error);
-    result.add("echo", Sentence("{} sent {} and got {}.", client_of(request),
-                                short_json(request.value), got));
+    result.add("echo", Sentence("{} sent {} and got {}.", client_of(request), request.value, got));
   }
   result.metrics["error-count"] = result.count("echo");
   return result;

@@ -105,7 +105,7 @@ std::string describe_faults(const std::vector<FaultSpan>& faults, const std::vec
 /// Describes an operation: "c4 of n0, write [3,5], ok".
 std::string describe_operation(const OpPair& op) {
   const auto& [invocation, completion] = op;
-  std::string text = fmt::format("{}, {}", client_of(invocation), invocation.f);
+  std::string text = client_of(invocation).text + ", " + invocation.f;
   if (!invocation.value.is_null()) text += " " + short_json(invocation.value);
   if (&invocation == &completion) return text + ", no reply";
   const std::string error = completion.error.is_null() ? "" : ": " + name_of_error(completion);

@@ -13,26 +13,36 @@
 namespace eddy {
 
 /// Text that keeps track of the operations it mentions, so that a report can show them in full.
-struct Sentence {
-  std::string text;
-  std::vector<std::int64_t> operations;  ///< their indices, in order of first mention
-  Strings nodes;                         ///< the node of each; empty if the history has no nodes
+class Sentence {
+  static std::string printable(const Json& value) { return short_json(value); }
+  static std::string printable(const Sentence& sentence) { return sentence.text; }
+  template <class T>
+  static const T& printable(const T& value) {
+    return value;
+  }
+  template <class T>
+  using Printable = decltype(printable(std::declval<const T&>()));
 
+ public:
   Sentence() = default;
   Sentence(std::string words) : text(std::move(words)) {}  // NOLINT: any text is a sentence
   Sentence(const char* words) : text(words) {}             // NOLINT
-  /// Formats like fmt::format(), and collects the operations that the arguments mention:
-  /// Sentence("{} read {}.", client_of(op), value).
-  template <typename Arg, typename... Args>
-  Sentence(fmt::format_string<const Arg&, const Args&...> format, const Arg& arg,
+  /// Formats like fmt::format(): Sentence("{} read {}.", client_of(op), op.value). Prints JSON with
+  /// short_json(), and collects the operations that other sentences mention.
+  template <class Arg, class... Args>
+  Sentence(fmt::format_string<Printable<Arg>, Printable<Args>...> format, const Arg& arg,
            const Args&... args)
-      : text(fmt::format(format, arg, args...)) {
+      : text(fmt::format(format, printable(arg), printable(args)...)) {
     add_mentions(arg);
     (add_mentions(args), ...);
   }
 
   Sentence& operator+=(const Sentence& more);
   friend Sentence operator+(Sentence sentence, const Sentence& more) { return sentence += more; }
+
+  std::string text;
+  std::vector<std::int64_t> operations;  ///< their indices, in order of first mention
+  Strings nodes;                         ///< the node of each; empty if the history has no nodes
 
  private:
   void add_mentions(const Sentence& other);
@@ -152,11 +162,3 @@ struct CheckerError : std::runtime_error {
 };
 
 }  // namespace eddy
-
-template <>
-struct fmt::formatter<eddy::Sentence> : fmt::formatter<std::string> {
-  template <typename Context>
-  auto format(const eddy::Sentence& sentence, Context& context) const {
-    return formatter<std::string>::format(sentence.text, context);
-  }
-};

@@ -110,8 +110,8 @@ CheckResult check_value_propagation(const History& history, const NetworkInfo& n
           !stale.must_see(invocation, known->time_ns, known->node))
         continue;
       stale.add(invocation,
-                Sentence("did not read value {}, which {} had acknowledged at",
-                         short_json(known->value), mention(*known, known->node)),
+                Sentence("did not read value {}, which {} had acknowledged at", known->value,
+                         mention(*known, known->node)),
                 known->time_ns, {{"value", known->value}});
     }
   }

@@ -128,7 +128,7 @@ void check_final_ops(const History& history, Time load_end, CheckResult& result)
         Sentence("a node's final state was not checked, because none of its {} final "
                  "operations succeeded: the {} of {} ended with {}. Nodes must reply again within "
                  "10 s after the last fault.",
-                 ops.size(), first.f, client_of(first), short_json(first.error)));
+                 ops.size(), first.f, client_of(first), first.error));
   }
 }
 

@@ -87,9 +87,9 @@ class ElementScanner {
 
   void on_present(const Op& invocation, const Op& completion, Element& element) {
     const auto report = [&](const std::string& kind, const Sentence& what) {
-      result_.add_strict_only(
-          kind, Sentence("{} read {}{}", client_of(completion), short_json(element.value), what),
-          {{"value", element.value}});
+      result_.add_strict_only(kind,
+                              Sentence("{} read {}{}", client_of(completion), element.value, what),
+                              {{"value", element.value}});
     };
     if (!element.added)
       return report(add_ == "add" ? finding_kind::never_added : finding_kind::never_broadcast,
@@ -160,7 +160,7 @@ void explain_lost(const Element& element, CheckResult& result) {
           : mention(known, known.node.empty() ? "a node" : known.node) + " had acknowledged it.";
   result.add(finding_kind::lost,
              Sentence("{} did not read value {}, {:.3g} s after {}", client_of(absent),
-                      short_json(element.value), delay_s, proof),
+                      element.value, delay_s, proof),
              {{"value", element.value}});
 }
 
@@ -220,8 +220,8 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
   auto is_less = [](const Json& a, const Json& b) {
     const int order = compare_values(a, b);
     if (order == 0 && !same_value(a, b))
-      throw CheckerError("not-comparable", Sentence("{} and {} are different, but equal in order",
-                                                    short_json(a), short_json(b)));
+      throw CheckerError("not-comparable",
+                         Sentence("{} and {} are different, but equal in order", a, b));
     return order < 0;
   };
   try {
@@ -234,8 +234,8 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
     return check_set_full(history, "add");
   } catch (const OpError& error) {
     const Op* const op = find_op(history, error.index);
-    throw CheckerError("invalid-op", Sentence("{} ended its {} with {}", client_of(*op), op->f,
-                                              short_json(op->value)));
+    throw CheckerError("invalid-op",
+                       Sentence("{} ended its {} with {}", client_of(*op), op->f, op->value));
   }
 }
 

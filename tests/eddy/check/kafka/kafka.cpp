@@ -45,7 +45,7 @@ void find_inconsistent_offsets(const KafkaLog& log, CheckResult& result) {
     }
     result.add("inconsistent-offsets",
                Sentence("{} has {} messages at offset {}: {}.", log.name(), values.size(), offset,
-                        short_json(values)) +
+                        values) +
                    sightings,
                {{"key", log.key}, {"values", values}});
   }
@@ -137,15 +137,15 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
   if (delta == 1 || kind == "send-skip") return;
 
   Sentence sentence("{} {} {} (offset {}) right after {} (offset {})", op.client(),
-                    what == "poll" ? "polled" : "sent", message.name(), to->first,
-                    short_json(last->value), from->first);
+                    what == "poll" ? "polled" : "sent", message.name(), to->first, last->value,
+                    from->first);
   Json values = message.values();
   if (delta > 1) {
     Json skipped = Json::array();
     for (auto slot = std::next(from); slot != to; ++slot)
       skipped.push_back(slot->second.messages.front()->value);
     values["skipped"] = skipped.front();
-    sentence += Sentence(" and skipped {}.", short_json(skipped));
+    sentence += Sentence(" and skipped {}.", skipped);
   } else {
     sentence += ", but offsets must increase.";
   }
@@ -190,7 +190,7 @@ Sentence unsent_message(const KafkaOp& op, const KafkaRecord& polled) {
   return Sentence(
       "{} polled {} from {}, but nobody is known to have sent message {}. Polls return lists of "
       "[offset, message].",
-      op.client(), short_json(record), message->log->name(), short_json(message->value));
+      op.client(), record, message->log->name(), message->value);
 }
 
 /// Reports why Maelstrom's checker would throw, if it would.
@@ -313,7 +313,7 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
             "never-committed",
             Sentence(
                 "{} got {} as the committed offset of key {}, although nobody had committed it.",
-                op->client(), short_json(offset), abbreviate(key)),
+                op->client(), offset, abbreviate(key)),
             {{"key", key}});
     for (const KafkaLog* log : op->assigned)
       if (own.contains(log) && !returned->contains(log->key))

@@ -41,8 +41,7 @@ class KeyChecker {
       if (found.verdict == Verdict::unknown)
         throw CheckerError("too-many-orders", "too many operations were in flight at once");
     } catch (const CheckerError& error) {
-      result.add(error.code,
-                 Sentence("key {} cannot be checked: {}.", short_json(key_), error.sentence),
+      result.add(error.code, Sentence("key {} cannot be checked: {}.", key_, error.sentence),
                  {{"key", key_}}, Severity::unknown);
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
@@ -62,7 +61,7 @@ class KeyChecker {
       result.add_strict_only("missing-key-unknown",
                              Sentence("the replies that key {} has no value cannot be checked: too "
                                       "many operations were in flight at once.",
-                                      short_json(key_)),
+                                      key_),
                              {{"key", key_}});
   }
 
@@ -100,9 +99,8 @@ class KeyChecker {
     }
     if (other && other->type == OpType::fail) {
       if (same_value(op.value, other->value)) return;
-      throw CheckerError("fail-value-differs",
-                         Sentence("{} began with {} and failed with {}", client_of(op),
-                                  short_json(op.value), short_json(other->value)));
+      throw CheckerError("fail-value-differs", Sentence("{} began with {} and failed with {}",
+                                                        client_of(op), op.value, other->value));
     }
     const bool has_end = other && other->type == OpType::ok;
     if (other && !has_end) crashed_processes_.insert(op.process);
@@ -123,7 +121,7 @@ class KeyChecker {
                          client_of(op) + " did something other than read, write or cas");
     if (!value.is_array() && !value.is_null())
       throw CheckerError("not-a-list", Sentence("{} did a cas of {}, which is not [from, to]",
-                                                client_of(op), short_json(value)));
+                                                client_of(op), value));
     const Json from = value.size() > 0 ? value[0] : Json();
     const Json to = value.size() > 1 ? value[1] : Json();
     return {RegisterOp::Kind::cas, values_.intern(to), values_.intern(from)};
@@ -150,7 +148,7 @@ class KeyChecker {
     if (op.type == OpType::fail) seen = "was told that there is no";
     Sentence sentence(
         "{} {} key {}, but no order of the operations allows that: the key held {} by then.",
-        client_of(op), seen, short_json(key_), join(held, " or "));
+        client_of(op), seen, key_, join(held, " or "));
     if (const Op* const previous = previous_ok(op)) sentence += mention(*previous, "");
     return sentence;
   }

@@ -16,11 +16,11 @@ namespace {
 void add_dirty_read(const TxnHistory& history, const std::string& anomaly, const Txn& reader,
                     int version, const Txn& writer, const std::string& why,
                     AnomalyCollector& collector) {
-  collector.add(anomaly,
-                Sentence("{} read {} from key {}, which {} {}{}", client_of(*reader.invocation),
-                         short_json(history.value_of(version)), short_json(history.key_of(version)),
-                         client_of(*writer.invocation), history.write_verb(), why),
-                values_of(history, version));
+  collector.add(
+      anomaly,
+      Sentence("{} read {} from key {}, which {} {}{}", reader.client(), history.value_of(version),
+               history.key_of(version), writer.client(), history.write_verb(), why),
+      values_of(history, version));
 }
 
 /// G1a: a successful transaction read what a failed one wrote.
@@ -102,13 +102,13 @@ void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
     const int version = std::get<0>(seen);
     Sentence names;
     for (std::size_t i = 0; i < txns.size() && i < max_shown; ++i)
-      names += (i == 0 ? "" : ", ") + client_of(*txns[i]->invocation);
+      names += (i == 0 ? "" : ", ") + txns[i]->client();
     if (txns.size() > max_shown) names += ", ...";
     collector.add("lost-update",
                   Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
                            "each other's writes: those of {}.",
-                           txns.size(), short_json(history.value_of(version)),
-                           short_json(history.key_of(version)), history.write_verb(), names),
+                           txns.size(), history.value_of(version), history.key_of(version),
+                           history.write_verb(), names),
                   values_of(history, version));
   }
 }
@@ -123,9 +123,8 @@ void find_internal_nulls(const TxnHistory& history, AnomalyCollector& collector)
       if (null_before && !micro_op.is_write && !history.is_initial(micro_op.version))
         collector.result.add_strict_only(
             "internal-null",
-            Sentence("{} read null and then the value {} of key {}.", client_of(*txn.invocation),
-                     short_json(history.value_of(micro_op.version)),
-                     short_json(history.key_of(micro_op.version))),
+            Sentence("{} read null and then the value {} of key {}.", txn.client(),
+                     history.value_of(micro_op.version), history.key_of(micro_op.version)),
             values_of(history, micro_op.version));
       null_before = micro_op.is_null;
     }
@@ -181,7 +180,7 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
   std::rotate(steps.begin(), std::ranges::min_element(steps, {}, &Dependency::from), steps.end());
   const auto name = [&](std::size_t i) { return fmt::format("T{}", i % steps.size() + 1); };
   const auto full_name = [&](std::size_t i) {
-    return Sentence("{} ({})", name(i), client_of(*history.txns[steps[i].from].invocation));
+    return Sentence("{} ({})", name(i), history.txns[steps[i].from].client());
   };
   Json reasons = Json::array();
   Sentence sentence;
@@ -334,8 +333,8 @@ Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version) {
   const std::string key = short_json(history.key_of(version));
   const std::string value = short_json(history.value_of(version));
   if (history.has_lists && !history.is_initial(version))
-    return Sentence("{} read key {} up to {}", client_of(*txn.invocation), key, value);
-  return Sentence("{} read {} from key {}", client_of(*txn.invocation), value, key);
+    return Sentence("{} read key {} up to {}", txn.client(), key, value);
+  return Sentence("{} read {} from key {}", txn.client(), value, key);
 }
 
 Json values_of(const TxnHistory& history, int version) {

@@ -192,7 +192,7 @@ class CausalityChecker {
           collector_.add("causality",
                          Sentence("{}, although in causal order {} {} it only later.",
                                   read_sentence(history_, txn_of(reader), version),
-                                  client_of(*txn_of(writer).invocation), history_.write_verb()),
+                                  txn_of(writer).client(), history_.write_verb()),
                          values_of(history_, version));
       }
     }
@@ -204,7 +204,7 @@ class CausalityChecker {
     collector_.add("causality",
                    Sentence("{}{}, although in causal order {} had already {} {} there.",
                             read_sentence(history_, txn_of(constraint.reader), constraint.version),
-                            missing, client_of(*txn_of(writer_[constraint.earlier]).invocation),
+                            missing, txn_of(writer_[constraint.earlier]).client(),
                             history_.has_lists ? "appended" : "written", value),
                    values_of(history_, constraint.version));
   }

@@ -26,16 +26,16 @@ MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, Tx
       throw CheckerError("duplicate-appends",
                          Sentence("{} appended {} to key {}, which another append had already "
                                   "done: elements must be unique",
-                                  client_of(op), short_json(value), short_json(key)));
+                                  client_of(op), value, key));
     return {.is_write = true, .version = element};
   }
   if (json[0] != "r")
     throw CheckerError(
         "unexpected-micro-op",
-        Sentence("{} executed {}, which is neither r nor append", client_of(op), short_json(json)));
+        Sentence("{} executed {}, which is neither r nor append", client_of(op), json));
   if (!value.is_null() && !value.is_array())
     throw CheckerError("not-a-list", Sentence("{} read {} from key {}, which is not a list",
-                                              client_of(op), short_json(value), short_json(key)));
+                                              client_of(op), value, key));
   MicroOp read = {.is_null = value.is_null(), .version = history.intern_version(key, nullptr)};
   for (const Json& element : value) read.elements.push_back(history.intern_version(key, element));
   if (!read.elements.empty()) read.version = read.elements.back();
@@ -112,9 +112,9 @@ class ListChecker {
 
  private:
   Sentence read_text(const Txn& txn, const MicroOp& read) const {
-    return Sentence("{} read {} from key {}", client_of(*txn.invocation),
+    return Sentence("{} read {} from key {}", txn.client(),
                     read.is_null ? "null" : short_json(history_.list_of(read.elements)),
-                    short_json(history_.key_of(read.version)));
+                    history_.key_of(read.version));
   }
 
   /// `dirty-update`: an ok transaction appended to a list that had an element of a failed one.
@@ -131,17 +131,15 @@ class ListChecker {
           throw CheckerError(
               "no-writer-of-element",
               Sentence("a list from key {} has {}, which no completed transaction appended",
-                       short_json(history_.key_of(element)),
-                       short_json(history_.value_of(element))));
+                       history_.key_of(element), history_.value_of(element)));
         if (writer->second->failed()) dirty = element;
         if (dirty < 0 || !writer->second->ok()) continue;
         collector_.add(
             "dirty-update",
             Sentence("{} appended {} to key {} after {}, which {} appended in a "
                      "transaction that failed.",
-                     client_of(*writer->second->invocation), short_json(history_.value_of(element)),
-                     short_json(history_.key_of(element)), short_json(history_.value_of(dirty)),
-                     client_of(*writers[dirty]->invocation)),
+                     writer->second->client(), history_.value_of(element), history_.key_of(element),
+                     history_.value_of(dirty), writers[dirty]->client()),
             values_of(history_, dirty));
         dirty = -1;
       }
@@ -156,7 +154,7 @@ class ListChecker {
     if (!incompatible_keys_.insert(key).second) return;
     collector_.add("incompatible-order",
                    Sentence("{}, which is not a prefix of {}, another list that was read.",
-                            read_text(txn, read), short_json(history_.list_of(longest))),
+                            read_text(txn, read), history_.list_of(longest)),
                    {{"key", history_.key_of(read.version)}});
   }
 
@@ -172,7 +170,7 @@ class ListChecker {
     for (const int element : repeated) compare_values(first, history_.value_of(element));
     collector_.add("duplicate-elements",
                    Sentence("{}, which has {} more than once, though it was appended once.",
-                            read_text(txn, read), short_json(first)),
+                            read_text(txn, read), first),
                    values_of(history_, repeated[0]));
   }
 
@@ -183,11 +181,10 @@ class ListChecker {
       if (micro_op.is_write) later.erase(micro_op.version);
       for (const int element : micro_op.elements) {
         if (!later.contains(element)) continue;
-        return collector_.add(
-            "future-read",
-            Sentence("{}, which has {} before the transaction itself appends it.",
-                     read_text(txn, micro_op), short_json(history_.value_of(element))),
-            values_of(history_, element));
+        return collector_.add("future-read",
+                              Sentence("{}, which has {} before the transaction itself appends it.",
+                                       read_text(txn, micro_op), history_.value_of(element)),
+                              values_of(history_, element));
       }
     }
   }
@@ -217,7 +214,7 @@ class ListChecker {
             "internal",
             Sentence("{}, but after its own reads and appends the list should {} {}.",
                      read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
-                     short_json(history_.list_of(expected.end))),
+                     history_.list_of(expected.end)),
             {{"key", history_.key_of(micro_op.version)}});
       expected = {list, !micro_op.is_null, micro_op.is_null};
     }
@@ -238,8 +235,7 @@ class ListChecker {
           "forgotten-element",
           Sentence("{} read a list from key {} that lacks {}, though the process had already read "
                    "or appended it.",
-                   client_of(*txn.invocation), short_json(history_.key_of(read.version)),
-                   short_json(history_.value_of(*missing))),
+                   txn.client(), history_.key_of(read.version), history_.value_of(*missing)),
           values_of(history_, *missing));
     }
     for (const MicroOp& micro_op : txn.completed) {

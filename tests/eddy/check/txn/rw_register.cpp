@@ -76,12 +76,12 @@ void find_internal(const TxnHistory& history, const Txn& txn, AnomalyCollector& 
     if (is_first || micro_op.is_write || before.version == micro_op.version ||
         history.is_initial(before.version))
       continue;
-    return collector.add("internal",
-                         Sentence("{} right after it had {} {} there.",
-                                  read_sentence(history, txn, micro_op.version),
-                                  before.is_write ? "written" : "read",
-                                  short_json(history.value_of(before.version))),
-                         values_of(history, micro_op.version));
+    return collector.add(
+        "internal",
+        Sentence("{} right after it had {} {} there.",
+                 read_sentence(history, txn, micro_op.version),
+                 before.is_write ? "written" : "read", history.value_of(before.version)),
+        values_of(history, micro_op.version));
   }
 }
 
@@ -170,7 +170,7 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
       throw CheckerError(
           "written-by-more-than-one-op",
           Sentence("several transactions wrote {} to key {}, so it is unclear whose write was read",
-                   short_json(txns.value_of(version)), short_json(txns.key_of(version))));
+                   txns.value_of(version), txns.key_of(version)));
   if (has_mixed_key_types(txns))
     throw CheckerError("mixed-key-types", "the keys of the history have different JSON types");
 
@@ -182,7 +182,7 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
     collector.add("cyclic-versions",
                   Sentence("key {} cannot have had the values {} in any order: each was read by a "
                            "transaction that then wrote another one.",
-                           short_json(key), short_json(values)),
+                           key, values),
                   {{"key", key}, {"values", values}});
   }
   find_unwritten_reads(txns, collector.result);

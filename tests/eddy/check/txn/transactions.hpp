@@ -38,6 +38,7 @@ struct Txn {
 
   bool ok() const { return completion != nullptr && completion->type == OpType::ok; }
   bool failed() const { return completion != nullptr && completion->type == OpType::fail; }
+  Sentence client() const { return client_of(*invocation); }
   const std::vector<MicroOp>& micro_ops() const {
     return completion == nullptr ? invoked : completed;
   }
