@@ -60,6 +60,9 @@ struct Checker {
   std::function<CheckResult(const History&, const NetworkInfo&)> check_propagation = nullptr;
 
   bool is_custom = false;  ///< true for a user's own workload
+
+  /// Whether nodes must share and keep data. False for echo and unique-ids.
+  bool stores_data() const { return is_custom || check_final_reads; }
 };
 
 /// Returns the names of the built-in workloads.

@@ -156,9 +156,9 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
     if (std::ranges::none_of(sums,
                              [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
       errors.push_back(to_json(*read));
-      const Sentence sentence("{}, but {}", who_read, explain_wrong_sum(sums, value));
-      result.add(finding_kind::final_read, sentence,
-                 {{"value", value}, {"least", sums.front().low}, {"greatest", sums.back().high}});
+      const Symptom symptom = value < sums.front().low ? Symptom::low_sum : Symptom::other;
+      result.add("final-read", Sentence("{}, but {}", who_read, explain_wrong_sum(sums, value)),
+                 {.value = value, .symptom = symptom});
     }
     const Op& first = *final_reads.front();
     if (read->value != first.value)

@@ -54,7 +54,7 @@ void find_overwrite(const Op& read, const Json& key, const Json& value,
         Sentence("{} read {} from key {} at the end, although {} had overwritten it with {}.",
                  client_of(read), value, key, mention(use.last_write->completion, node),
                  use.last_written),
-        {{"key", key}});
+        {.key = key});
   }
 }
 
@@ -136,7 +136,7 @@ void check_final_elements(const FinalReads& reads, CheckResult& result) {
             Sentence("{} did not read value {}{} at the end, although {}.", client_of(*ops.back()),
                      element, key.is_null() ? "" : " of key " + key_name(key),
                      proof_of(proof, proof.f == "read" || proof.f == "poll")),
-            key.is_null() ? Json{{"value", element}} : Json{{"key", key}, {"element", element}});
+            {key, element, key.is_null() ? Symptom::missing_value : Symptom::other});
       }
   }
 }
@@ -178,7 +178,7 @@ void check_final_keys(const FinalReads& reads, CheckResult& result) {
       result.add(finding_kind::lost,
                  Sentence("{} did not find key {} at the end, although {}.", client_of(*read),
                           write->first, proof_of(*write->second, false)),
-                 {{"key", write->first}});
+                 {.key = write->first});
   }
 }
 
@@ -212,14 +212,14 @@ void check_final_registers(const FinalReads& reads, CheckResult& result) {
         result.add(finding_kind::lost,
                    Sentence("{} read null from key {} at the end, although {}.", client_of(read),
                             key, proofs[key]),
-                   {{"key", key}});
+                   {.key = key});
       find_overwrite(read, key, value, uses[key], result);
       const auto& [first, other] = first_reads.try_emplace(key, &read, value).first->second;
       if (value != other)
         result.add("diverged",
                    Sentence("{} read {} from key {} at the end, but {} read {}.", client_of(read),
                             value, key, client_of(*first), other),
-                   {{"key", key}});
+                   {.key = key});
     }
 }
 

@@ -48,7 +48,7 @@ void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
   Sentence sentence("{} got the id {}, which {} had already received.", client_of(*ops[1]), id,
                     client_of(*ops[0]));
   if (ops.size() > 2) sentence += Sentence(" It was generated {} times.", ops.size());
-  result.add("duplicated", sentence, {{"id", id}});
+  result.add("duplicated", sentence, {.value = id});
 }
 
 }  // namespace

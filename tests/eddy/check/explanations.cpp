@@ -33,19 +33,25 @@ CheckResult causes_in(const History& history) {
   return causes;
 }
 
+/// Orders the findings: first those that can cause other anomalies.
+int rank_of(const Explanation& each) {
+  static const Strings causes = {finding_kind::mismatched_reply, finding_kind::silenced,
+                                 malformed_reply};
+  if (each.source == causes_source || contains(causes, each.kind)) return 0;
+  return each.details.symptom == Symptom::unwritten_value ? 1 : 2;
+}
+
 /// Returns the findings to explain, most relevant first.
 std::vector<Explanation> all_findings(const History& history, const Results& results) {
-  // Reads of values that were never written. They can cause other anomalies, so they are shown even
-  // without --strict.
-  static const std::set<std::string> garbage = {
-      finding_kind::garbage_read, finding_kind::never_added, finding_kind::never_broadcast};
   std::vector<Explanation> all;
   const auto add = [&](const std::string& source, const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)
-      for (const Finding& finding : findings)
-        if (!finding.is_strict_only() || source == causes_source ||
-            kind == finding_kind::mismatched_reply || garbage.contains(kind))
-          all.push_back({finding, source});
+      for (const Finding& finding : findings) {
+        // What can cause other anomalies is shown even without --strict.
+        const bool is_cause = source == causes_source || kind == finding_kind::mismatched_reply ||
+                              finding.details.symptom == Symptom::unwritten_value;
+        if (is_cause || !finding.is_strict_only()) all.push_back({finding, source});
+      }
   };
   for (const Verdict verdict : {Verdict::invalid, Verdict::unknown}) {
     if (results.workload.verdict() == verdict) add(workload_check, results.workload);
@@ -57,13 +63,7 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
   if (const auto late = results.other_checks.find(late_replies_check);
       late != results.other_checks.end() && late->second.verdict() == Verdict::valid)
     add(causes_source, late->second);
-  const auto rank = [&](const Explanation& each) {
-    const bool is_cause = each.kind == finding_kind::mismatched_reply ||
-                          each.kind == finding_kind::silenced || each.kind == malformed_reply ||
-                          each.source == causes_source;
-    return is_cause ? 0 : garbage.contains(each.kind) ? 1 : 2;
-  };
-  std::ranges::stable_sort(all, {}, rank);
+  std::ranges::stable_sort(all, {}, rank_of);
   return all;
 }
 

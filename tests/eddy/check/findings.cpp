@@ -38,8 +38,11 @@ Json to_json(const Finding& finding) {
   Json json = {{"kind", finding.kind},
                {"operations", finding.operations},
                {"nodes", finding.nodes},
-               {"values", finding.values},
                {"text", finding.text}};
+  const auto& [key, value, symptom] = finding.details;
+  if (!key.is_null()) json["key"] = key;
+  if (!value.is_null()) json["value"] = value;
+  if (symptom == Symptom::cycle) json["cycle"] = true;
   if (finding.is_strict_only()) json["strict-only"] = true;
   if (finding.count > 1) json["more"] = finding.count - 1;
   return json;
@@ -53,27 +56,28 @@ Json to_json(const CheckResult& result) {
   return json;
 }
 
-void CheckResult::add(const std::string& kind, const Sentence& sentence, Json values,
+void CheckResult::add(const std::string& kind, const Sentence& sentence, Details details,
                       Severity severity) {
   constexpr std::size_t max_examples = 8;
   std::vector<Finding>& examples = findings[kind];
   if (examples.size() < max_examples) {
     examples.push_back(
-        {kind, sentence.text, sentence.operations, sentence.nodes, std::move(values), severity});
+        {kind, sentence.text, sentence.operations, sentence.nodes, std::move(details), severity});
     return;
   }
   ++examples.back().count;
   examples.back().severity = std::max(examples.back().severity, severity);
 }
 
-void CheckResult::add_strict_only(const std::string& kind, const Sentence& sentence, Json values) {
-  add(kind, sentence, std::move(values), Severity::strict_only);
+void CheckResult::add_strict_only(const std::string& kind, const Sentence& sentence,
+                                  Details details) {
+  add(kind, sentence, std::move(details), Severity::strict_only);
 }
 
-void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Json values) {
+void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Details details) {
   for (auto& [kind, examples] : findings)
     for (Finding& finding : examples) finding.severity = Severity::strict_only;
-  add(error, sentence, std::move(values), Severity::unknown);
+  add(error, sentence, std::move(details), Severity::unknown);
   metrics["error"] = error;
 }
 

@@ -95,13 +95,31 @@ enum class Severity {
   invalid,
 };
 
+/// The classes of findings that code outside their checker treats specially.
+enum class Symptom {
+  other,
+  too_little_data,  ///< nothing is wrong, but there was nothing to check
+  unwritten_value,  ///< a read returned a value that nobody wrote
+  missing_value,    ///< a read of a set did not return the value
+  low_sum,          ///< a final read returned less than the adds sum to
+  skipped_message,  ///< a poll skipped the value
+  cycle,            ///< the operations form a cycle; key and value belong to its first step
+};
+
+/// What a finding is about, for the report and the shrinker. Null means "does not apply".
+struct Details {
+  Json key = nullptr;
+  Json value = nullptr;
+  Symptom symptom = Symptom::other;
+};
+
 /// An anomaly that a checker found.
 struct Finding {
   std::string kind;                      ///< "lost", "G1a"
   std::string text;                      ///< one or more sentences
   std::vector<std::int64_t> operations;  ///< indices of the operations that the text mentions
   Strings nodes;                         ///< the nodes of these operations, if known
-  Json values = Json::object();          ///< for the report and the shrinker: "key", "value", ...
+  Details details = {};
   Severity severity = Severity::invalid;
   std::size_t count = 1;  ///< the number of findings that this one represents
 
@@ -116,15 +134,7 @@ namespace finding_kind {
 /// first.
 inline constexpr char mismatched_reply[] = "mismatched-reply";
 inline constexpr char silenced[] = "silenced";
-inline constexpr char garbage_read[] = "garbage-read";
-inline constexpr char never_added[] = "never-add";
-inline constexpr char never_broadcast[] = "never-broadcast";
-inline constexpr char nothing_stable[] = "nothing-stable";
-inline constexpr char empty_graph[] = "empty-transaction-graph";
-inline constexpr char empty_log[] = "empty-log";
-inline constexpr char lost[] = "lost";              ///< may have the value "value"
-inline constexpr char final_read[] = "final-read";  ///< may have "value" and "least"
-inline constexpr char poll_skip[] = "poll-skip";    ///< may follow "int-"; has "key" and "skipped"
+inline constexpr char lost[] = "lost";
 }  // namespace finding_kind
 
 struct CheckResult {
@@ -132,14 +142,12 @@ struct CheckResult {
   Json metrics = Json::object();                              ///< statistics for results.json
   std::string summary = {};  ///< the main metrics, as a line for the terminal
 
-  void add(const std::string& kind, const Sentence& sentence, Json values = Json::object(),
+  void add(const std::string& kind, const Sentence& sentence, Details details = {},
            Severity severity = Severity::invalid);
-  void add_strict_only(const std::string& kind, const Sentence& sentence,
-                       Json values = Json::object());
+  void add_strict_only(const std::string& kind, const Sentence& sentence, Details details = {});
   /// Makes the verdict unknown, for a history on which Maelstrom's checker throws. Sets the metric
   /// "error". Earlier findings become strict-only.
-  void set_unknown(const std::string& error, const Sentence& sentence,
-                   Json values = Json::object());
+  void set_unknown(const std::string& error, const Sentence& sentence, Details details = {});
 
   /// Returns the verdict that follows from the most severe finding.
   Verdict verdict() const;

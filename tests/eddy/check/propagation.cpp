@@ -58,13 +58,13 @@ class StaleReads {
 
   /// Reports a stale read. In the sentence, the time of the write follows `what`.
   void add(const Op& read, const Sentence& what, std::int64_t written_ns,
-           const Json& values = Json::object()) {
+           const Details& details = {}) {
     const std::int64_t connected_ns = span_at(read.time_ns).start_ns;
     result.add("stale-read",
                Sentence("{} {} {}, although the nodes had been connected since {}.",
                         client_of(read), what, format_seconds(written_ns),
                         connected_ns == INT64_MIN ? "the start" : format_seconds(connected_ns)),
-               values);
+               details);
     result.metrics["stale-count"] = result.count("stale-read");
   }
 
@@ -112,7 +112,7 @@ CheckResult check_value_propagation(const History& history, const NetworkInfo& n
       stale.add(invocation,
                 Sentence("did not read value {}, which {} had acknowledged at", known->value,
                          mention(*known, known->node)),
-                known->time_ns, {{"value", known->value}});
+                known->time_ns, {.value = known->value});
     }
   }
   return stale.result;
@@ -156,7 +156,7 @@ CheckResult check_poll_propagation(const History& history, const NetworkInfo& ne
     stale.add(*lag.poll->invocation,
               Sentence("polled nothing from key {}, where a new message had been waiting since",
                        abbreviate(lag.key)),
-              lag.known_since_ns, {{"key", lag.key}});
+              lag.known_since_ns, {.key = lag.key});
   }
   return stale.result;
 }
@@ -177,7 +177,7 @@ CheckResult check_register_propagation(const History& history, const NetworkInfo
       if (!micro_op[2].is_null() || written == written_ns.end()) continue;
       if (stale.must_see(invocation, written->second))
         stale.add(invocation, Sentence("read null from key {}, which had been written at", key),
-                  written->second, {{"key", micro_op[1]}});
+                  written->second, {.key = micro_op[1]});
     }
   }
   return stale.result;

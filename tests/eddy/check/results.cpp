@@ -107,8 +107,10 @@ CheckResult check_stats(const History& history, const StatsByF& stats) {
   CheckResult result;
   for (const auto& [f, each] : stats)
     if (!each.has_success)
-      result.add(stats_check, Sentence("none of the {} `{}` operations succeeded: {}", each.count(),
-                                       f, summarize_errors(history, f)));
+      result.add(stats_check,
+                 Sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
+                          summarize_errors(history, f)),
+                 {.symptom = Symptom::too_little_data});
   return result;
 }
 
@@ -135,7 +137,7 @@ void check_final_ops(const History& history, Time load_end, CheckResult& result)
 Results judge(const Checker& checker, const History& history, CheckResult workload,
               ChecksByName other_checks, bool strict) {
   Results results;
-  results.is_custom = checker.is_custom;
+  results.stores_data = checker.stores_data();
   results.stats = operation_stats(history, checker.is_custom);
   for (auto& [name, result] : other_checks) {
     if (strict) promote_strict_findings(result);
@@ -143,8 +145,8 @@ Results judge(const Checker& checker, const History& history, CheckResult worklo
   }
   if (strict) promote_strict_findings(workload);
   if (results.passed() && workload.verdict() == Verdict::valid && results.stats.empty())
-    workload.add("no-operations", "no operation completed, so there is nothing to check.",
-                 Json::object(), strict ? Severity::invalid : Severity::strict_only);
+    workload.add("no-operations", "no operation completed, so there is nothing to check.", {},
+                 strict ? Severity::invalid : Severity::strict_only);
   results.verdict = std::max(results.verdict, workload.verdict());
   results.workload = std::move(workload);
   results.other_checks = std::move(other_checks);
@@ -185,14 +187,10 @@ bool Results::fails_like(const Results& other) const {
 }
 
 bool Results::is_inconclusive() const {
-  static const std::set<std::string> too_little_data = {stats_check, finding_kind::nothing_stable,
-                                                        finding_kind::empty_graph,
-                                                        finding_kind::empty_log};
-  const std::set<std::string> kinds = anomalies();
-  // A custom checker may give its findings any name.
   for (const Explanation& each : explanations)
-    if (each.source == workload_check && is_custom) return false;
-  return is_explained_by_faults && !kinds.empty() && std::ranges::includes(too_little_data, kinds);
+    if (each.source != causes_source && each.details.symptom != Symptom::too_little_data)
+      return false;
+  return is_explained_by_faults && !anomalies().empty();
 }
 
 Json to_json(const Results& results) {

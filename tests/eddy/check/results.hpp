@@ -67,9 +67,9 @@ struct Results {
   Strings notes;                          ///< sentences without a final period
   StatsByF stats;
 
-  bool is_custom = false;  ///< true for a user's own workload
-  bool is_explained_by_faults =
-      false;  ///< true if faults account for operations that never succeeded
+  bool stores_data = false;  ///< as in the workload's Checker
+  /// Whether faults account for the operations that never succeeded.
+  bool is_explained_by_faults = false;
 
   std::string error;                        ///< why the test ended early, if it did
   std::optional<FailureKind> node_failure;  ///< set if a node caused the error

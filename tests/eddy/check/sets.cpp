@@ -86,16 +86,18 @@ class ElementScanner {
   }
 
   void on_present(const Op& invocation, const Op& completion, Element& element) {
-    const auto report = [&](const std::string& kind, const Sentence& what) {
+    const auto report = [&](const std::string& kind, const Sentence& what, Symptom symptom = {}) {
       result_.add_strict_only(kind,
                               Sentence("{} read {}{}", client_of(completion), element.value, what),
-                              {{"value", element.value}});
+                              {.value = element.value, .symptom = symptom});
     };
     if (!element.added)
-      return report(add_ == "add" ? finding_kind::never_added : finding_kind::never_broadcast,
-                    add_ == "add" ? ", which nobody had added." : ", which nobody had broadcast.");
-    if (std::exchange(element.last_reader, &completion) == &completion)
+      return report("never-" + add_,
+                    add_ == "add" ? ", which nobody had added." : ", which nobody had broadcast.",
+                    Symptom::unwritten_value);
+    if (element.last_reader == &completion)
       return report("repeated", " more than once in one list.");
+    element.last_reader = &completion;
     if (!element.known) element.known = &completion;
     if (is_after(&invocation, element.last_present)) element.last_present = &invocation;
     if (const Op* outcome = partner_of(*element.added); outcome && outcome->type == OpType::fail)
@@ -161,7 +163,7 @@ void explain_lost(const Element& element, CheckResult& result) {
   result.add(finding_kind::lost,
              Sentence("{} did not read value {}, {:.3g} s after {}", client_of(absent),
                       element.value, delay_s, proof),
-             {{"value", element.value}});
+             {.value = element.value, .symptom = Symptom::missing_value});
 }
 
 /// `add` names the operation that adds an element. The metrics are those of Jepsen, with latencies
@@ -203,9 +205,9 @@ CheckResult check_set_full(const History& history, const std::string& add) {
   }
   if (!lost.empty()) result.metrics["lost-latencies"] = latency_quantiles(lost);
   if (lost.empty() && stable.empty())
-    result.add(finding_kind::nothing_stable,
+    result.add("nothing-stable",
                "no read began after a value had been acknowledged, so there is nothing to check.",
-               Json::object(), Severity::unknown);
+               {.symptom = Symptom::too_little_data}, Severity::unknown);
   return result;
 }
 

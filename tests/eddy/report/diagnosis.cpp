@@ -159,8 +159,8 @@ Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
 
 /// Describes where a kafka message was when a poll skipped it.
 Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation& skip) {
-  const Json& key = skip.values["key"];
-  const Json& value = skip.values["skipped"];
+  const Json& key = skip.details.key;
+  const Json& value = skip.details.value;
   const std::vector<OpPair> ops = completed_ops(trial.history);
   const auto poll = std::ranges::find_if(
       ops, [&](const OpPair& op) { return op.completion.index == skip.operations.front(); });
@@ -212,8 +212,7 @@ Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation&
 bool nodes_share_nothing(const Trial& trial) {
   const TestOptions& options = trial.options;
   const Results& results = trial.results;
-  const bool needs_no_sharing = options.workload == "echo" || options.workload == "unique-ids";
-  if (needs_no_sharing || options.node_count == 1 || results.explanations.empty()) return false;
+  if (!results.stores_data || options.node_count == 1 || results.explanations.empty()) return false;
   const Explanation& first = results.explanations.front();
   return trial.traffic.servers.sent == 0 && first.source == workload_check &&
          first.kind != finding_kind::mismatched_reply;
@@ -284,16 +283,15 @@ void add_causes(const MessageLog& log, Trial& trial) {
   };
   if (!log.is_complete() || std::ranges::any_of(explanations, is_silenced)) return;
   for (Explanation& explanation : explanations) {
-    const Json& values = explanation.values;
+    const auto& [key, value, symptom] = explanation.details;
     Cause cause;
-    if (explanation.kind == finding_kind::final_read && values.contains("least") &&
-        values["value"] < values["least"] && !explanation.operations.empty()) {
+    if (symptom == Symptom::low_sum) {
       const Op& read = *find_op(trial.history, explanation.operations.front());
       cause = explain_stale_read(log, trial.began, read);
-    } else if (explanation.kind == finding_kind::lost && values.contains("value")) {
-      cause = explain_lost_value(log, trial, values["value"], explanation.nodes);
-      if (cause.text.empty()) cause = explain_lost_value(log, trial, values["value"], all_nodes);
-    } else if (explanation.kind.ends_with(finding_kind::poll_skip) && values.contains("skipped")) {
+    } else if (symptom == Symptom::missing_value) {
+      cause = explain_lost_value(log, trial, value, explanation.nodes);
+      if (cause.text.empty()) cause = explain_lost_value(log, trial, value, all_nodes);
+    } else if (symptom == Symptom::skipped_message) {
       cause = explain_skip(log, trial, explanation);
       explanation.text += std::exchange(cause.text, "");  // context, not necessarily the cause
     }

@@ -27,10 +27,8 @@ CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
   result.metrics["ok-fraction"] = fraction;
   // Maelstrom compares a 32-bit float, so 9 of 10 is less than 0.9.
   if (!minimum || static_cast<double>(static_cast<float>(fraction)) >= *minimum) return result;
-  result.add("availability",
-             Sentence("only {:.6g} % of all operations succeeded: {}", 100 * fraction,
-                      summarize_errors(trial.history, "")),
-             {{"ok-fraction", fraction}});
+  result.add("availability", Sentence("only {:.6g} % of all operations succeeded: {}",
+                                      100 * fraction, summarize_errors(trial.history, "")));
   return result;
 }
 

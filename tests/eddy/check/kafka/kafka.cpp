@@ -29,7 +29,7 @@ void find_duplicates(const KafkaLog& log, CheckResult& result) {
                Sentence("{} has {} offsets, from {} to {}.", message.name(), count,
                         message.offsets.begin()->first, message.last_offset()) +
                    sightings_of(message),
-               message.values());
+               message.details());
   }
 }
 
@@ -47,7 +47,7 @@ void find_inconsistent_offsets(const KafkaLog& log, CheckResult& result) {
                Sentence("{} has {} messages at offset {}: {}.", log.name(), values.size(), offset,
                         values) +
                    sightings,
-               {{"key", log.key}, {"values", values}});
+               {log.key, values.back()});
   }
 }
 
@@ -68,7 +68,7 @@ void find_lost_writes(const KafkaLog& log, CheckResult& result) {
             "{} {} (offset {}), which {} had sent. Polls returned messages up to offset {}.",
             message.polled ? "Maelstrom does not notice that a poll returned" : "no poll returned",
             message.name(), message.last_offset(), message.sender->client(), last_polled),
-        message.values());
+        message.details());
   }
 }
 
@@ -95,7 +95,7 @@ Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
                  Sentence("no poll{} returned {}, which {} had sent.",
                           message.polled ? " but the last" : "", message.name(),
                           message.sender ? message.sender->client() : "nobody"),
-                 message.values());
+                 message.details());
       counts[log.key] = counts.value(log.key, 0) + 1;
     }
   return counts;
@@ -110,12 +110,12 @@ void find_dirty_reads(const KafkaOp& op, CheckResult& result) {
       result.add("G1a",
                  Sentence("{} polled {}, whose send by {} had failed.", op.client(),
                           message->name(), message->sender->client()),
-                 message->values());
+                 message->details());
     if (message->sender == &op && !std::exchange(has_precommitted_read, true))
       result.add(
           "precommitted-read",
           Sentence("{} polled its own {} before it was committed.", op.client(), message->name()),
-          message->values());
+          message->details());
   }
 }
 
@@ -131,27 +131,26 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
   const auto from = log.slots.find(last->last_offset());
   const auto to = log.slots.find(message.last_offset());
   const std::ptrdiff_t delta = to->second.position - from->second.position;
-  const char* const skip = what == "poll" ? finding_kind::poll_skip : "send-skip";
-  std::string kind = delta > 1 ? skip : "nonmonotonic-" + what;
+  std::string kind = delta > 1 ? what + "-skip" : "nonmonotonic-" + what;
   if (last_op == &op) kind = "int-" + kind;
   if (delta == 1 || kind == "send-skip") return;
 
   Sentence sentence("{} {} {} (offset {}) right after {} (offset {})", op.client(),
                     what == "poll" ? "polled" : "sent", message.name(), to->first, last->value,
                     from->first);
-  Json values = message.values();
+  Details details = message.details();
   if (delta > 1) {
     Json skipped = Json::array();
     for (auto slot = std::next(from); slot != to; ++slot)
       skipped.push_back(slot->second.messages.front()->value);
-    values["skipped"] = skipped.front();
+    if (what == "poll") details = {log.key, skipped.front(), Symptom::skipped_message};
     sentence += Sentence(" and skipped {}.", skipped);
   } else {
     sentence += ", but offsets must increase.";
   }
   if (last_op != &op) sentence += mention(*last_op->completion, "");
   // Other sends may come between those of a transaction.
-  result.add(kind, sentence, values,
+  result.add(kind, sentence, details,
              kind == "int-send-skip" ? Severity::harmless : Severity::invalid);
 }
 
@@ -205,7 +204,7 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
           Sentence("{} has offset {}, and Maelstrom's checker gives up, because it makes a "
                    "table of that length. Count offsets from 0, without large gaps.",
                    log.name(), last),
-          {{"key", log.key}});
+          {.key = log.key});
   const auto was_polled = [](const KafkaMessage& message) {
     return message.polled && !message.offsets.empty();
   };
@@ -219,14 +218,15 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
           (!never_polled || (has_acknowledged(*log) && !has_acknowledged(*never_polled))))
         never_polled = log;
   if (never_polled) {
-    const bool is_empty = !has_acknowledged(*never_polled);
-    const char* const rest =
-        is_empty ? ". Leave keys without messages out of the reply."
-                 : ", although messages to it had been acknowledged. Maelstrom's checker gives up.";
-    result.set_unknown(
-        is_empty ? finding_kind::empty_log : "never-polled",
-        Sentence("polls returned only empty lists for {}{}", never_polled->name(), rest),
-        {{"key", never_polled->key}});
+    const Sentence start("polls returned only empty lists for {}", never_polled->name());
+    if (has_acknowledged(*never_polled))
+      result.set_unknown(
+          "never-polled",
+          start + ", although messages to it had been acknowledged. Maelstrom's checker gives up.",
+          {.key = never_polled->key});
+    else
+      result.set_unknown("empty-log", start + ". Leave keys without messages out of the reply.",
+                         {.key = never_polled->key, .symptom = Symptom::too_little_data});
     result.metrics["error"] = "index-out-of-bounds";
     return;
   }
@@ -234,7 +234,7 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
     for (const auto& [message, offset] : op.polls)
       if (!message->sender)
         return result.set_unknown("no-writer-of-value", unsent_message(op, {message, offset}),
-                                  message->values());
+                                  message->details());
 }
 
 // Errors that only --strict reports. --------------------------------------------------------------
@@ -245,16 +245,16 @@ void find_invalid_polls(const KafkaOp& op, CheckResult& result) {
   for (const KafkaLog* log : op.null_polls)
     result.add_strict_only(
         "null-list", Sentence("{} polled null instead of a list for {}.", op.client(), log->name()),
-        {{"key", log->key}});
+        {.key = log->key});
   for (const auto& [message, offset] : op.polls) {
     if (!message->sender)
       result.add_strict_only("never-sent", unsent_message(op, {message, offset}),
-                             message->values());
+                             message->details());
     if (offset.value_or(0) < 0)
       result.add_strict_only(
           "negative-offset",
           Sentence("{} polled {} at offset {}.", op.client(), message->name(), *offset),
-          message->values());
+          message->details());
   }
 }
 
@@ -283,7 +283,7 @@ void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
           Sentence(
               "{} sent {}, which got offset {}, although {} had already polled up to offset {}.",
               op->client(), message->name(), *offset, polled.op->client(), polled.offset),
-          message->values());
+          message->details());
     }
   }
 }
@@ -314,14 +314,14 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
             Sentence(
                 "{} got {} as the committed offset of key {}, although nobody had committed it.",
                 op->client(), offset, abbreviate(key)),
-            {{"key", key}});
+            {.key = key});
     for (const KafkaLog* log : op->assigned)
       if (own.contains(log) && !returned->contains(log->key))
         result.add_strict_only(
             "forgotten-commit",
             Sentence("{} got no committed offset of {}, although it had committed one.",
                      op->client(), log->name()),
-            {{"key", log->key}});
+            {.key = log->key});
   }
 }
 
@@ -350,7 +350,7 @@ TxnGraph build_graph(const KafkaHistory& history) {
 void add_cycle(const KafkaHistory& history, const std::vector<Dependency>& cycle,
                CheckResult& result) {
   Sentence sentence;
-  Json steps = Json::array();
+  Details details;
   for (const Dependency& step : cycle) {
     const KafkaOp& op = history.ops[step.from];
     const KafkaOp& next = history.ops[step.to];
@@ -359,23 +359,23 @@ void add_cycle(const KafkaHistory& history, const std::vector<Dependency>& cycle
           next.polls, [&](const auto& each) { return each.message->sender == &op; });
       sentence += Sentence("{} sent {}, which {} polled; ", op.client(), polled->message->name(),
                            next.client());
-      steps.push_back(polled->message->values());
+      if (&step == &cycle.front()) details = polled->message->details();
     } else {
       sentence += Sentence("{} had ended before {} began; ", op.client(), next.client());
-      steps.push_back({{"type", "realtime"}});
     }
   }
-  result.add(cycle_name(cycle), sentence + "no order of the operations allows this.",
-             {{"steps", steps}});
+  details.symptom = Symptom::cycle;
+  result.add(cycle_name(cycle), sentence + "no order of the operations allows this.", details);
 }
 
 /// Finds dependency cycles between operations.
 void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   const TxnGraph graph = build_graph(history);
   if (!graph.has_data_edges && !graph.has_realtime_edges)
-    result.add(finding_kind::empty_graph,
+    result.add("empty-transaction-graph",
                "no operation began after another one or polled its message, so there is nothing to "
-               "check.");
+               "check.",
+               {.symptom = Symptom::too_little_data});
   const std::vector<int> groups =
       strong_components(graph.digraph, {Phenomenon::g1c, Order::realtime});
   std::set<int> reported;  // groups of operations that precede each other

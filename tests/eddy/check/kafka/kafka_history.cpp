@@ -129,8 +129,8 @@ std::string KafkaMessage::name() const {
   return fmt::format("message {} of {}", short_json(value), log->name());
 }
 
-Json KafkaMessage::values() const {
-  return {{"key", log->key}, {"value", value}};
+Details KafkaMessage::details() const {
+  return {log->key, value};
 }
 
 KafkaHistory read_kafka_history(const History& history) {

@@ -46,7 +46,7 @@ struct KafkaMessage {
 
   std::int64_t last_offset() const { return offsets.rbegin()->first; }
   std::string name() const;  ///< "message 7 of key 3"
-  Json values() const;       ///< {"key", "value"}
+  Details details() const;
 };
 
 /// The log of one key.

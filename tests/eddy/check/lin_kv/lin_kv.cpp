@@ -42,7 +42,7 @@ class KeyChecker {
         throw CheckerError("too-many-orders", "too many operations were in flight at once");
     } catch (const CheckerError& error) {
       result.add(error.code, Sentence("key {} cannot be checked: {}.", key_, error.sentence),
-                 {{"key", key_}}, Severity::unknown);
+                 {.key = key_}, Severity::unknown);
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
     if (has_ignored_reply_) check_strictly(result);
@@ -56,13 +56,13 @@ class KeyChecker {
     strict.ops_ = ops_;
     const LinearizabilityResult found = strict.search();
     if (found.verdict == Verdict::invalid)
-      result.add_strict_only("missing-key", strict.describe(found), {{"key", key_}});
+      result.add_strict_only("missing-key", strict.describe(found), {.key = key_});
     if (found.verdict == Verdict::unknown)
       result.add_strict_only("missing-key-unknown",
                              Sentence("the replies that key {} has no value cannot be checked: too "
                                       "many operations were in flight at once.",
                                       key_),
-                             {{"key", key_}});
+                             {.key = key_});
   }
 
   LinearizabilityResult search() {
@@ -165,7 +165,7 @@ class KeyChecker {
       for (const auto& step : order)
         steps.push_back({operations_[step.op].call, values_.value(step.value)});
     }
-    result.add("not-linearizable", describe(found), {{"key", key_}});
+    result.add("not-linearizable", describe(found), {.key = key_});
     return {{"key", key_},
             {"valid", false},
             {"op", op.index},

@@ -39,8 +39,11 @@ void check_texts(const History& history, const Json& result) {
     INFO(finding.dump());
     CHECK_FALSE(std::regex_search(text, details));
     CHECK(words_of(text) <= 60);
-    if (finding["values"].contains("steps"))  // of a cycle
-      CHECK(finding["operations"].size() == finding["values"]["steps"].size());
+    if (finding.contains("cycle")) {  // the page labels the nth operation Tn
+      const std::size_t steps = finding["operations"].size();
+      CHECK(steps > 0);
+      CHECK_FALSE(contains(text, fmt::format("T{} (", steps + 1)));
+    }
     std::set<std::int64_t> processes;
     const auto operations = finding["operations"].get<std::set<std::int64_t>>();
     for (const Op& op : history)

@@ -51,7 +51,7 @@ TEST_CASE("values of different types have no order, and neither have objects") {
 
 TEST_CASE("all findings are counted, and the first ones listed") {
   CheckResult result;
-  for (int i = 0; i < 11; ++i) result.add("b", "sentence " + std::to_string(i), {{"i", i}});
+  for (int i = 0; i < 11; ++i) result.add("b", "sentence " + std::to_string(i), {.value = i});
   Op op;
   op.index = 7;
   op.node = "n0";
@@ -65,7 +65,7 @@ TEST_CASE("all findings are counted, and the first ones listed") {
   CHECK(explanations[0]["operations"] == Json::array({7}));
   CHECK(explanations[0]["nodes"] == Json::array({"n0"}));
   CHECK(explanations[1]["text"] == "sentence 0");
-  CHECK(explanations[1]["values"] == Json{{"i", 0}});
+  CHECK(explanations[1]["value"] == 0);
   CHECK(explanations[8]["more"] == 3);
 }
 

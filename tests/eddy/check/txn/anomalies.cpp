@@ -20,7 +20,7 @@ void add_dirty_read(const TxnHistory& history, const std::string& anomaly, const
       anomaly,
       Sentence("{} read {} from key {}, which {} {}{}", reader.client(), history.value_of(version),
                history.key_of(version), writer.client(), history.write_verb(), why),
-      values_of(history, version));
+      history.details_of(version));
 }
 
 /// G1a: a successful transaction read what a failed one wrote.
@@ -109,7 +109,7 @@ void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
                            "each other's writes: those of {}.",
                            txns.size(), history.value_of(version), history.key_of(version),
                            history.write_verb(), names),
-                  values_of(history, version));
+                  history.details_of(version));
   }
 }
 
@@ -125,7 +125,7 @@ void find_internal_nulls(const TxnHistory& history, AnomalyCollector& collector)
             "internal-null",
             Sentence("{} read null and then the value {} of key {}.", txn.client(),
                      history.value_of(micro_op.version), history.key_of(micro_op.version)),
-            values_of(history, micro_op.version));
+            history.details_of(micro_op.version));
       null_before = micro_op.is_null;
     }
   }
@@ -133,16 +133,14 @@ void find_internal_nulls(const TxnHistory& history, AnomalyCollector& collector)
 
 /// Why one transaction precedes another one.
 struct StepReason {
-  Json data;           ///< {"type"}, and for data dependencies "key" and "value"
   std::string before;  ///< words between the names of the two transactions
   std::string after;   ///< words after the second name
+  Details details = {};
 };
 
 StepReason reason_of(const TxnHistory& history, const VersionOrder& order, const Dependency& step) {
-  if (step.type == EdgeType::process)
-    return {{{"type", "process"}}, " ran before ", " in the same process"};
-  if (step.type == EdgeType::realtime)
-    return {{{"type", "realtime"}}, " had ended before ", " began"};
+  if (step.type == EdgeType::process) return {" ran before ", " in the same process"};
+  if (step.type == EdgeType::realtime) return {" had ended before ", " began"};
 
   // Find the versions that create the dependency.
   const Txn& from = history.txns[step.from];
@@ -157,16 +155,15 @@ StepReason reason_of(const TxnHistory& history, const VersionOrder& order, const
   for (const int first : is_rw ? from.reads : from.writes) {
     for (const int second : is_wr ? to.reads : to.writes) {
       if (!is_reason(first, second)) continue;
-      Json data = values_of(history, first);
-      data["type"] = is_wr ? "wr" : is_rw ? "rw" : "ww";
+      const Details details = history.details_of(first);
       const std::string before =
           fmt::format(" {} {} {} key {}", is_rw ? "read" : history.write_verb(),
-                      short_json(data["value"]), is_rw ? "from" : "to", short_json(data["key"]));
+                      short_json(details.value), is_rw ? "from" : "to", short_json(details.key));
       if (is_wr)
-        return {data, before + ", which ", step.from == step.to ? " had read before" : " read"};
+        return {before + ", which ", step.from == step.to ? " had read before" : " read", details};
       const std::string next = short_json(history.value_of(second));
-      return history.has_lists ? StepReason{data, before + ", after which ", " appended " + next}
-                               : StepReason{data, before + ", which ", " replaced by " + next};
+      if (history.has_lists) return {before + ", after which ", " appended " + next, details};
+      return {before + ", which ", " replaced by " + next, details};
     }
   }
   throw std::logic_error("a dependency without versions that explain it");
@@ -182,11 +179,11 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
   const auto full_name = [&](std::size_t i) {
     return Sentence("{} ({})", name(i), history.txns[steps[i].from].client());
   };
-  Json reasons = Json::array();
+  Details details;
   Sentence sentence;
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const StepReason reason = reason_of(history, order, steps[i]);
-    reasons.push_back(reason.data);
+    if (i == 0) details = {reason.details.key, reason.details.value, Symptom::cycle};
     if (i >= max_steps_in_words) {
       sentence += mention(*history.txns[steps[i].from].invocation, "");
       continue;
@@ -198,7 +195,7 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
   }
   if (steps.size() > max_steps_in_words) sentence += ", and so on back to T1";
   collector.result.add(cycle_name(steps), sentence + ". No order of the transactions allows this.",
-                       {{"steps", reasons}});
+                       details);
 }
 
 }  // namespace
@@ -296,8 +293,8 @@ std::vector<CycleClass> AnomalyCollector::cycle_classes() const {
   return classes;
 }
 
-void AnomalyCollector::add(const std::string& anomaly, const Sentence& sentence, Json values) {
-  if (forbids(anomaly)) result.add(anomaly, sentence, std::move(values));
+void AnomalyCollector::add(const std::string& anomaly, const Sentence& sentence, Details details) {
+  if (forbids(anomaly)) result.add(anomaly, sentence, std::move(details));
 }
 
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
@@ -320,10 +317,11 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
   if (!has_edges) {
     // Maelstrom's verdict is then invalid for registers, and unknown for lists unless there is an
     // anomaly.
-    result.add(finding_kind::empty_graph,
+    result.add("empty-transaction-graph",
                std::string("no transaction depends on another one, so there is nothing to check.") +
                    (history.has_lists ? "" : " Maelstrom calls such a history invalid."),
-               Json::object(), history.has_lists ? Severity::unknown : Severity::invalid);
+               {.symptom = Symptom::too_little_data},
+               history.has_lists ? Severity::unknown : Severity::invalid);
   }
   if (result.verdict() != Verdict::valid) result.metrics["anomaly-types"] = result.kinds();
   return result;
@@ -335,10 +333,6 @@ Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version) {
   if (history.has_lists && !history.is_initial(version))
     return Sentence("{} read key {} up to {}", txn.client(), key, value);
   return Sentence("{} read {} from key {}", txn.client(), value, key);
-}
-
-Json values_of(const TxnHistory& history, int version) {
-  return {{"key", history.key_of(version)}, {"value", history.value_of(version)}};
 }
 
 }  // namespace eddy

@@ -193,7 +193,7 @@ class CausalityChecker {
                          Sentence("{}, although in causal order {} {} it only later.",
                                   read_sentence(history_, txn_of(reader), version),
                                   txn_of(writer).client(), history_.write_verb()),
-                         values_of(history_, version));
+                         history_.details_of(version));
       }
     }
   }
@@ -206,7 +206,7 @@ class CausalityChecker {
                             read_sentence(history_, txn_of(constraint.reader), constraint.version),
                             missing, txn_of(writer_[constraint.earlier]).client(),
                             history_.has_lists ? "appended" : "written", value),
-                   values_of(history_, constraint.version));
+                   history_.details_of(constraint.version));
   }
 
   const TxnHistory& history_;

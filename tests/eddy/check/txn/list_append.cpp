@@ -140,7 +140,7 @@ class ListChecker {
                      "transaction that failed.",
                      writer->second->client(), history_.value_of(element), history_.key_of(element),
                      history_.value_of(dirty), writers[dirty]->client()),
-            values_of(history_, dirty));
+            history_.details_of(dirty));
         dirty = -1;
       }
     }
@@ -155,7 +155,7 @@ class ListChecker {
     collector_.add("incompatible-order",
                    Sentence("{}, which is not a prefix of {}, another list that was read.",
                             read_text(txn, read), history_.list_of(longest)),
-                   {{"key", history_.key_of(read.version)}});
+                   {.key = history_.key_of(read.version)});
   }
 
   /// `duplicate-elements`: a list contains an element twice.
@@ -171,7 +171,7 @@ class ListChecker {
     collector_.add("duplicate-elements",
                    Sentence("{}, which has {} more than once, though it was appended once.",
                             read_text(txn, read), first),
-                   values_of(history_, repeated[0]));
+                   history_.details_of(repeated[0]));
   }
 
   /// `future-read`: a transaction read what it appends later.
@@ -184,7 +184,7 @@ class ListChecker {
         return collector_.add("future-read",
                               Sentence("{}, which has {} before the transaction itself appends it.",
                                        read_text(txn, micro_op), history_.value_of(element)),
-                              values_of(history_, element));
+                              history_.details_of(element));
       }
     }
   }
@@ -215,7 +215,7 @@ class ListChecker {
             Sentence("{}, but after its own reads and appends the list should {} {}.",
                      read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
                      history_.list_of(expected.end)),
-            {{"key", history_.key_of(micro_op.version)}});
+            {.key = history_.key_of(micro_op.version)});
       expected = {list, !micro_op.is_null, micro_op.is_null};
     }
   }
@@ -236,7 +236,7 @@ class ListChecker {
           Sentence("{} read a list from key {} that lacks {}, though the process had already read "
                    "or appended it.",
                    txn.client(), history_.key_of(read.version), history_.value_of(*missing)),
-          values_of(history_, *missing));
+          history_.details_of(*missing));
     }
     for (const MicroOp& micro_op : txn.completed) {
       std::set<int>& elements = known[history_.key_number(micro_op.version)];

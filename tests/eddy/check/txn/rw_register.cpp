@@ -81,7 +81,7 @@ void find_internal(const TxnHistory& history, const Txn& txn, AnomalyCollector& 
         Sentence("{} right after it had {} {} there.",
                  read_sentence(history, txn, micro_op.version),
                  before.is_write ? "written" : "read", history.value_of(before.version)),
-        values_of(history, micro_op.version));
+        history.details_of(micro_op.version));
   }
 }
 
@@ -99,15 +99,16 @@ void find_unwritten_reads(const TxnHistory& history, CheckResult& result) {
       if (is_write || is_null) continue;
       const std::set<const Txn*>& by = writers[version];
       if (by.empty()) {
-        result.add_strict_only(finding_kind::garbage_read,
-                               Sentence("{}, which no transaction is known to have written.",
-                                        read_sentence(history, txn, version)),
-                               values_of(history, version));
+        result.add_strict_only(
+            "garbage-read",
+            Sentence("{}, which no transaction is known to have written.",
+                     read_sentence(history, txn, version)),
+            {history.key_of(version), history.value_of(version), Symptom::unwritten_value});
       } else if (by.size() == 1 && by.contains(&txn) && !written.contains(version)) {
         result.add_strict_only(
             "future-read",
             read_sentence(history, txn, version) + ", which it wrote itself only later.",
-            values_of(history, version));
+            history.details_of(version));
       }
     }
   }
@@ -125,7 +126,7 @@ void find_forgotten_keys(const TxnHistory& history, CheckResult& result) {
             "forgotten-key",
             read_sentence(history, txn, read) +
                 ", though the process had already read or written a value there.",
-            {{"key", history.key_of(read)}});
+            {.key = history.key_of(read)});
     for (const MicroOp& micro_op : txn.completed)
       if (!history.is_initial(micro_op.version)) known.insert(history.key_number(micro_op.version));
   }
@@ -183,7 +184,7 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
                   Sentence("key {} cannot have had the values {} in any order: each was read by a "
                            "transaction that then wrote another one.",
                            key, values),
-                  {{"key", key}, {"values", values}});
+                  {key, values.back()});
   }
   find_unwritten_reads(txns, collector.result);
   find_forgotten_keys(txns, collector.result);

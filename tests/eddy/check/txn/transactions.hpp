@@ -61,6 +61,7 @@ struct TxnHistory {
   bool is_initial(int version) const { return versions[version].value == null_; }
   const Json& key_of(int version) const { return keys.value(key_number(version)); }
   const Json& value_of(int version) const { return values.value(versions[version].value); }
+  Details details_of(int version) const { return {key_of(version), value_of(version)}; }
   const char* write_verb() const { return has_lists ? "appended" : "wrote"; }
   Json list_of(const std::vector<int>& some) const {
     Json list = Json::array();
@@ -127,7 +128,7 @@ class AnomalyCollector {
   std::vector<CycleClass> cycle_classes() const;
 
   /// Adds an anomaly if one of the models forbids it.
-  void add(const std::string& anomaly, const Sentence& sentence, Json values);
+  void add(const std::string& anomaly, const Sentence& sentence, Details details);
 
   CheckResult result;
 
@@ -145,7 +146,5 @@ void find_causality_violations(const TxnHistory& history, AnomalyCollector& coll
 
 /// Returns "c4 of n0 read 5 from key 9", or "c4 of n0 read key 9 up to 5" for lists.
 Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version);
-/// Returns {"key", "value"}, for Finding::values.
-Json values_of(const TxnHistory& history, int version);
 
 }  // namespace eddy

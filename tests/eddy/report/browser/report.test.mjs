@@ -129,7 +129,7 @@ use("kafka-invalid", "a finding shows the log of its key", async (page) => {
 });
 
 use("txn-rw-register-invalid", "a cycle of transactions is drawn over them", async (page) => {
-  const number = await page.evaluate(() => eddyReport.findings.findIndex((finding) => finding.values.steps));
+  const number = await page.evaluate(() => eddyReport.findings.findIndex((finding) => finding.cycle));
   await page.evaluate((i) => document.querySelectorAll(".cause")[i].click(), number);
   const path = await page.evaluate(() => eddyReport.scene.finding.path.map(({label}) => label));
   assert.ok(path.length >= 3 && path[0] === "T1" && path.at(-1) === "T1");

@@ -56,7 +56,8 @@ std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faul
   trial.options.node_count = 2;
   trial.history = history;
   for (const int value : {7, 8})
-    trial.results.explanations.push_back({{"lost", "it is", {}, {"n1"}, {{"value", value}}}, ""});
+    trial.results.explanations.push_back(
+        {{"lost", "it is", {}, {"n1"}, {nullptr, value, Symptom::missing_value}}, ""});
   MessageLog log;
   log_message(log, {"c1", "n0", {{"type", "broadcast"}, {"message", 7}}}, 0s);
   for (int i = 0; i < attempts; ++i)
@@ -172,7 +173,7 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
     trial.history = Script().read(1, value).history();
     trial.history.back().node = "n1";
     trial.results.explanations.push_back(
-        {{"final-read", "", {1}, {"n1"}, {{"value", value}, {"least", 3}, {"greatest", 3}}}, ""});
+        {{"final-read", "", {1}, {"n1"}, {nullptr, value, Symptom::low_sum}}, ""});
     add_causes(log, trial);
     return trial.results.explanations[0].cause;
   };
@@ -192,7 +193,7 @@ TEST_CASE("the messages tell where a skipped message was") {
                       .history();
   for (Op& op : trial.history) op.node = "n" + std::to_string(op.process);
   trial.results.explanations.push_back(
-      {{"poll-skip", "", {2}, {"n1"}, {{"key", "3"}, {"skipped", 7}}}, ""});
+      {{"poll-skip", "", {2}, {"n1"}, {"3", 7, Symptom::skipped_message}}, ""});
   MessageLog log;
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-3"}, {"value", 7}}}, 5ms);
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-13"}, {"value", 7}}}, 6ms);
@@ -240,7 +241,8 @@ TEST_CASE("timeouts that no fault explains are listed first") {
     log_message(log, {"n0", "n1", {{"type", "merge"}}}, 10ms, arrives);
     Trial trial;
     trial.results.verdict = Verdict::invalid;
-    trial.results.explanations.push_back({{"lost", "", {}, {}, {{"value", 7}}}, ""});
+    trial.results.explanations.push_back(
+        {{"lost", "", {}, {}, {nullptr, 7, Symptom::missing_value}}, ""});
     trial.history = script.history();
     for (Op& op : trial.history)
       if (op.process != nemesis_process) op.node = "n0";
