@@ -25,7 +25,7 @@ struct TimelineEvent {
 std::string describe_in_timeline(const Op& op) {
   std::string text = op.f;
   if (op.process != nemesis_process)
-    text = fmt::format("{}: {} {}", client_of(op), to_string(op.type), op.f);
+    text = fmt::format("{}: {} {}", client_of(op).text, to_string(op.type), op.f);
   if (!op.value.is_null()) text += ' ' + short_json(op.value);
   return op.error.is_null() ? text : text + ", " + short_json(op.error);
 }

@@ -63,7 +63,8 @@ TEST_CASE("Maelstrom's history.edn is read as a history") {
   REQUIRE(history.size() == 3);
   CHECK(history[0].final);
   CHECK(to_json(history[1]) ==
-        Json::parse(R"({"index":1,"time":4,"type":"ok","process":0,"f":"read","value":[3,4]})"));
+        Json::parse(R"({"index":1,"time":4,"type":"ok","process":0,"f":"read","value":[3,4],
+                        "clock":17})"));
   CHECK(history[2].process == nemesis_process);
   CHECK(history[2].value == Json::parse(R"({"n0":[1]})"));
   CHECK(history[2].error == Json({"oh", "no"}));
