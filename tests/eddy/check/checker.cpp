@@ -11,24 +11,9 @@ namespace {
 
 const std::vector<Checker>& built_in_checkers() {
   static const std::vector<Checker> checkers = {
-      {"echo", {"echo"}, check_echo},
-      {"unique-ids", {"generate"}, check_unique_ids},
-      {"broadcast", {"broadcast"}, check_broadcast, check_final_elements, check_value_propagation},
-      {"g-counter", {"add"}, check_counter, check_final_growing_sums, check_sum_propagation},
-      {"kafka",
-       {"send", "poll", "assign", "crash", "txn"},
-       check_kafka,
-       check_final_elements,
-       check_poll_propagation},
-      {"txn-rw-register",
-       {"txn"},
-       check_txn_rw_register,
-       check_final_registers,
-       check_register_propagation},
-      {"lin-kv", {"write", "cas"}, check_lin_kv, check_final_keys},
-      {"txn-list-append", {"txn"}, check_txn_list_append, check_final_elements},
-      {"g-set", {"add"}, check_g_set, check_final_elements},
-      {"pn-counter", {"add"}, check_counter, check_final_sums}};
+      echo_checker(),  unique_ids_checker(),  broadcast_checker(), g_counter_checker(),
+      kafka_checker(), rw_register_checker(), lin_kv_checker(),    list_append_checker(),
+      g_set_checker(), pn_counter_checker()};
   return checkers;
 }
 
@@ -40,29 +25,6 @@ int compare_integers(const Json& a, const Json& b) {
   if (x.starts_with('-')) std::swap(x, y);
   if (x.size() != y.size()) return x.size() < y.size() ? -1 : 1;
   return x.compare(y);
-}
-
-/// Whether a step in the reply to a transaction matches the requested step. The reply may only add
-/// the results of reads, sends and polls.
-bool step_matches(const Json& reply, const Json& request) {
-  if (!reply.is_array() || !request.is_array() || reply.empty() || request.empty()) return false;
-  if (reply[0] != request[0]) return false;
-  if (reply[0] == "poll") return true;
-  if (reply.size() != 3 || request.size() != 3 || reply[1] != request[1]) return false;
-  return reply[0] == "r" || reply[0] == "send" || reply[2] == request[2];
-}
-
-/// Returns a phrase to append to the client's name if the reply does not match the request, or "".
-std::string mismatch(const Op& request, const Op& reply) {
-  if (reply.type != OpType::ok) return "";
-  if (const Json* keys = find_ptr(reply.extra, "unrequested"); keys && !keys->empty())
-    return fmt::format(" received the keys {}, which it had not requested.", short_json(*keys));
-  if (reply.f != "txn" || !request.value.is_array()) return "";
-  const Json& requested = request.value;
-  const Json& got = reply.value;
-  if (std::equal(got.begin(), got.end(), requested.begin(), requested.end(), step_matches))
-    return "";
-  return fmt::format(" requested {} and received {}.", short_json(requested), short_json(got));
 }
 
 }  // namespace
@@ -105,8 +67,10 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
                        Sentence("the {} checker failed: {}", checker.name, error.what()));
   }
   for (const auto& [request, reply] : completed)
-    if (const std::string text = mismatch(request, reply); !text.empty())
-      result.add_strict_only(finding_kind::mismatched_reply, client_of(reply) + text);
+    if (checker.answers && reply.type == OpType::ok && !checker.answers(reply.value, request.value))
+      result.add_strict_only(finding_kind::mismatched_reply,
+                             Sentence("{} requested {} and received {}.", client_of(reply),
+                                      request.value, reply.value));
   return result;
 }
 

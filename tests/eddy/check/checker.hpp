@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -42,27 +41,48 @@ struct FinalReads {
   std::vector<const Op*> failed;                          ///< unsuccessful final operations
 };
 
-/// The checks of one workload.
+/// An element that an operation added to, or read from, the set, log or list of a key.
+struct KeyedElement {
+  Json key;  ///< null for a set
+  Json value;
+  bool was_read = false;
+};
+
+/// The checks of one workload, and what other code must know about its operations. Only `name` and
+/// `check` are required.
 struct Checker {
   std::string name;  ///< the workload's name
 
   /// The workload's operation names other than `read`, for require_workload(). Empty: accept any.
   Strings operations = {};
+  /// The operations that prepare a client, and so show nothing about a node's data.
+  Strings client_operations = {};
+  /// The operation that restarts a client, and so never succeeds.
+  std::string restart_operation = {};
 
   /// The main check. Call it through eddy::check().
   std::function<CheckResult(const History&, const CheckOptions&)> check;
 
-  /// Reports data that is missing from the final reads after crashes. May be null.
-  std::function<void(const FinalReads&, CheckResult&)> check_final_reads = nullptr;
+  /// Whether the value of a successful operation is an answer to the value of its invocation.
+  bool (*answers)(const Json& reply, const Json& request) = nullptr;
 
-  /// Checks how soon acknowledged writes became visible. May be null. Requires that partitions were
-  /// the only faults, because a history does not record which links other faults affected.
-  std::function<CheckResult(const History&, const NetworkInfo&)> check_propagation = nullptr;
+  /// Returns the keys that an op uses.
+  std::vector<Json> (*keys_of)(const Op&) = nullptr;
+
+  /// Returns the elements that a successful operation added or read. Crashes must not lose them.
+  std::vector<KeyedElement> (*elements_of)(const Op&) = nullptr;
+
+  /// Reports what crashes have lost, for data that does not consist of elements.
+  void (*check_final_reads)(const FinalReads&, CheckResult&) = nullptr;
+
+  /// Checks how soon acknowledged writes became visible. Requires that partitions were the only
+  /// faults, because a history does not record which links other faults affected.
+  CheckResult (*check_propagation)(const History&, const NetworkInfo&) = nullptr;
 
   bool is_custom = false;  ///< true for a user's own workload
 
   /// Whether nodes must share and keep data. False for echo and unique-ids.
-  bool stores_data() const { return is_custom || check_final_reads; }
+  bool stores_data() const { return is_custom || elements_of || check_final_reads; }
 };
 
 /// Returns the names of the built-in workloads.
@@ -80,15 +100,9 @@ void require_workload(const Checker& checker, const History& history);
 /// checker fails. Throws HistoryError if the history is malformed.
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options = {});
 
-/// Returns the history as CrashTolerance::survivors sees it: an operation that succeeded on a node
-/// that later crashed has an unknown outcome.
-History history_of_survivors(History history);
-
-/// Checks what is left after crashes. Maelstrom's checkers cannot do this, because they do not
-/// compare the final reads of different nodes. Runs `check_final_reads`, and requires each node
-/// that received final operations to complete one. The final operations start at the index
-/// `first_final`.
-CheckResult check_crash_tolerance(const Checker& checker, const History& history,
-                                  std::int64_t first_final);
+/// Clojure's `compare`, which Maelstrom's checkers sort by. Returns a negative number, 0 or a
+/// positive number. Null comes first, numbers are ordered by value (1 equals 1.0), and lists by
+/// length and then by element. Throws CheckerError for objects and for values of different types.
+int compare_values(const Json& a, const Json& b);
 
 }  // namespace eddy

@@ -1,9 +1,10 @@
-// The checker of g-counter and pn-counter.
+// The g-counter and pn-counter checkers.
 
 #include <algorithm>
 
 #include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/faults.hpp"
+#include "tests/eddy/check/propagation.hpp"
 
 namespace eddy {
 namespace {
@@ -133,8 +134,8 @@ void check_all_reads(const History& history, CheckResult& result) {
   }
 }
 
-}  // namespace
-
+/// Every final read must return the sum of all acknowledged adds, plus any of the adds whose
+/// outcome is unknown.
 CheckResult check_counter(const History& history, const CheckOptions&) {
   std::vector<const Op*> final_reads;
   for (const Op& op : history) {
@@ -170,6 +171,74 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
                     {"final-reads", values},
                     {"acceptable", acceptable}};
   return result;
+}
+
+/// The final reads of a counter must be equal.
+void check_final_sums(const FinalReads& reads, CheckResult& result) {
+  for (const auto& [node, ops] : reads.by_node) {
+    const Op& read = *ops.back();
+    const Op& first = *reads.by_node.begin()->second.back();
+    if (read.value != first.value)
+      result.add("diverged", Sentence("{} read {} at the end, but {} read {}.", client_of(read),
+                                      read.value, client_of(first), first.value));
+  }
+}
+
+/// If the counter only grows, its final reads must also be at least as high as every earlier read.
+void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
+  check_final_sums(reads, result);
+  const Op* highest = nullptr;
+  for (const auto& [invocation, completion] : reads.main_phase)
+    if (completion.f == "read" && (!highest || completion.value > highest->value))
+      highest = &completion;
+  for (const auto& [node, ops] : reads.by_node)
+    if (const Op& read = *ops.back(); highest && read.value < highest->value)
+      result.add(finding_kind::lost,
+                 Sentence("{} read {} at the end, although {} had read {} at {}.", client_of(read),
+                          read.value, client_of(*highest), highest->value,
+                          format_seconds(highest->time_ns)));
+}
+
+/// While all nodes are connected, no read may miss adds that were acknowledged 5 s before.
+CheckResult check_sum_propagation(const History& history, const NetworkInfo& network) {
+  struct Known {
+    std::int64_t sum;
+    std::int64_t time_ns;
+  };
+  StaleReads stale(history, network, 5s, 5s);
+  std::vector<Known> known = {{0, 0}};  // the sum after each acknowledged add
+  for (const auto& [invocation, completion] : completed_ops(history)) {
+    if (completion.type != OpType::ok) continue;
+    if (completion.f == "add")
+      known.push_back(
+          {known.back().sum + invocation.value.get<std::int64_t>(), completion.time_ns});
+    if (completion.f != "read" || !is_int64(completion.value)) continue;
+    const auto read = completion.value.get<std::int64_t>();
+    const auto higher = std::upper_bound(known.begin(), known.end(), read,
+                                         [](std::int64_t a, const Known& b) { return a < b.sum; });
+    if (higher == known.end() || !stale.must_see(invocation, higher->time_ns)) continue;
+    stale.add(invocation,
+              Sentence("read {}, less than the sum {} of the adds by", read, higher->sum),
+              higher->time_ns);
+  }
+  return stale.result;
+}
+
+}  // namespace
+
+Checker g_counter_checker() {
+  return {.name = "g-counter",
+          .operations = {"add"},
+          .check = check_counter,
+          .check_final_reads = check_final_growing_sums,
+          .check_propagation = check_sum_propagation};
+}
+
+Checker pn_counter_checker() {
+  return {.name = "pn-counter",
+          .operations = {"add"},
+          .check = check_counter,
+          .check_final_reads = check_final_sums};
 }
 
 }  // namespace eddy

@@ -1,4 +1,4 @@
-// The checkers of echo and unique-ids.
+// The echo and unique-ids checkers.
 
 #include <algorithm>
 #include <map>
@@ -51,8 +51,7 @@ void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
   result.add("duplicated", sentence, {.value = id});
 }
 
-}  // namespace
-
+/// Every echo that completed as ok or fail must have returned what was sent.
 CheckResult check_echo(const History& history, const CheckOptions&) {
   CheckResult result;
   for (const auto& [request, reply] : completed_ops(history)) {
@@ -68,6 +67,7 @@ CheckResult check_echo(const History& history, const CheckOptions&) {
   return result;
 }
 
+/// No id may be generated twice. The verdict is unknown if the ids cannot be ordered.
 CheckResult check_unique_ids(const History& history, const CheckOptions&) {
   std::size_t attempted = 0;
   Ops generated;
@@ -101,6 +101,16 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
     result.set_unknown(error.code, error.sentence + ", so the ids have no range.");
   }
   return result;
+}
+
+}  // namespace
+
+Checker echo_checker() {
+  return {.name = "echo", .operations = {"echo"}, .check = check_echo};
+}
+
+Checker unique_ids_checker() {
+  return {.name = "unique-ids", .operations = {"generate"}, .check = check_unique_ids};
 }
 
 }  // namespace eddy

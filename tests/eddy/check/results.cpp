@@ -48,7 +48,7 @@ void promote_strict_findings(CheckResult& result) {
 
 }  // namespace
 
-StatsByF operation_stats(const History& history, bool is_custom) {
+StatsByF operation_stats(const Checker& checker, const History& history) {
   StatsByF by_f;
   std::map<std::string, std::vector<double>> latencies_ms;
   const std::vector<std::size_t> pairs = pair_ops(history);
@@ -57,7 +57,7 @@ StatsByF operation_stats(const History& history, bool is_custom) {
     if (op.process == nemesis_process || op.type == OpType::invoke) continue;
     OperationStats& stats = by_f[op.f];
     ++(op.type == OpType::ok ? stats.ok : op.type == OpType::fail ? stats.fail : stats.info);
-    if (is_custom && is_refusal(op)) ++stats.refused;
+    if (checker.is_custom && is_refusal(op)) ++stats.refused;
     if (op.type == OpType::ok)
       latencies_ms[op.f].push_back(glomers::to_ms(Time(op.time_ns - history[pairs[i]].time_ns)));
   }
@@ -71,8 +71,7 @@ StatsByF operation_stats(const History& history, bool is_custom) {
   }
   for (auto& [f, stats] : by_f) {
     if (latencies_ms.empty()) stats.refused = 0;  // rejections count only if something succeeded
-    // In the built-in workloads, `crash` restarts a client and never succeeds.
-    stats.has_success = stats.ok > 0 || stats.refused > 0 || (f == "crash" && !is_custom);
+    stats.has_success = stats.ok > 0 || stats.refused > 0 || f == checker.restart_operation;
   }
   return by_f;
 }
@@ -138,7 +137,7 @@ Results judge(const Checker& checker, const History& history, CheckResult worklo
               ChecksByName other_checks, bool strict) {
   Results results;
   results.stores_data = checker.stores_data();
-  results.stats = operation_stats(history, checker.is_custom);
+  results.stats = operation_stats(checker, history);
   for (auto& [name, result] : other_checks) {
     if (strict) promote_strict_findings(result);
     results.verdict = std::max(results.verdict, result.verdict());
@@ -160,9 +159,8 @@ Results check_history(const Checker& checker, const History& history, const Chec
   ChecksByName other_checks;
   if (strict) {
     check_final_ops(history, glomers::never, workload);
-    other_checks = {
-        {stats_check, check_stats(history, operation_stats(history, checker.is_custom))},
-        {"malformed-replies", check_replies(history)}};
+    other_checks = {{stats_check, check_stats(history, operation_stats(checker, history))},
+                    {"malformed-replies", check_replies(history)}};
   }
   return judge(checker, history, std::move(workload), std::move(other_checks), strict);
 }

@@ -20,7 +20,7 @@ struct OperationStats {
   std::size_t info = 0;
   /// Rejections such as `abort`, counted for custom workloads only. Included in `fail`.
   std::size_t refused = 0;
-  /// Whether an operation succeeded or was validly rejected. Always true for the built-in `crash`.
+  /// Whether an operation succeeded or was validly rejected. True for a restart of a client.
   bool has_success = false;
   // Latency quantiles of the successful operations.
   double p50_ms = 0;
@@ -32,7 +32,7 @@ struct OperationStats {
 };
 
 using StatsByF = std::map<std::string, OperationStats>;
-StatsByF operation_stats(const History& history, bool is_custom = false);
+StatsByF operation_stats(const Checker& checker, const History& history);
 /// Adds up ok, fail and info.
 OperationStats sum_of(const StatsByF& stats);
 

@@ -1,9 +1,12 @@
-// The checkers of broadcast and g-set.
+// The broadcast and g-set checkers, after Jepsen's set-full: from some point on, every read must
+// return an element that was added. An element is "lost" if the latest read misses it, and "stale"
+// if an earlier read did.
 
 #include <set>
 #include <utility>
 
 #include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/propagation.hpp"
 
 namespace eddy {
 namespace {
@@ -211,8 +214,6 @@ CheckResult check_set_full(const History& history, const std::string& add) {
   return result;
 }
 
-}  // namespace
-
 CheckResult check_broadcast(const History& history, const CheckOptions&) {
   return check_set_full(history, "broadcast");
 }
@@ -239,6 +240,59 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
     throw CheckerError("invalid-op",
                        Sentence("{} ended its {} with {}", client_of(*op), op->f, op->value));
   }
+}
+
+/// A node must return an acknowledged value once it has been connected to the acknowledging node
+/// for 5 s, or for 2 s if there is no partition.
+CheckResult check_value_propagation(const History& history, const NetworkInfo& network) {
+  StaleReads stale(history, network, 5s, 2s);
+  std::vector<const Op*> acknowledged;
+  Interner numbers;
+  std::vector<const Op*> last_reads;  // by the number of a value that they returned
+  const auto last_read = [&](const Json& value) -> const Op*& {
+    const std::size_t number = numbers.intern(value);
+    if (number == last_reads.size()) last_reads.push_back(nullptr);
+    return last_reads[number];
+  };
+  for (const auto& [invocation, completion] : completed_ops(history)) {
+    if (completion.type != OpType::ok) continue;
+    if (completion.f == "broadcast") acknowledged.push_back(&completion);
+    if (completion.f != "read") continue;
+    for (const Json& value : completion.value) last_read(value) = &completion;
+    for (const Op* known : acknowledged) {
+      if (last_read(known->value) == &completion ||
+          !stale.must_see(invocation, known->time_ns, known->node))
+        continue;
+      stale.add(invocation,
+                Sentence("did not read value {}, which {} had acknowledged at", known->value,
+                         mention(*known, known->node)),
+                known->time_ns, {.value = known->value});
+    }
+  }
+  return stale.result;
+}
+
+std::vector<KeyedElement> set_elements(const Op& op) {
+  if (op.f != "read") return {KeyedElement{nullptr, op.value}};
+  std::vector<KeyedElement> elements;
+  if (op.value.is_array())
+    for (const Json& value : op.value) elements.push_back({nullptr, value, /*was_read=*/true});
+  return elements;
+}
+
+}  // namespace
+
+Checker broadcast_checker() {
+  return {.name = "broadcast",
+          .operations = {"broadcast"},
+          .check = check_broadcast,
+          .elements_of = set_elements,
+          .check_propagation = check_value_propagation};
+}
+
+Checker g_set_checker() {
+  return {
+      .name = "g-set", .operations = {"add"}, .check = check_g_set, .elements_of = set_elements};
 }
 
 }  // namespace eddy

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "tests/eddy/check/crash_tolerance.hpp"
 #include "tests/eddy/check/explanations.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
@@ -160,14 +161,13 @@ Results check_trial(const Trial& trial) {
   const auto tolerance = tested_tolerance(options);
   std::optional<History> of_survivors;
   // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
-  const bool stores_data = checker.is_custom || checker.check_final_reads;
-  if (tolerance == glomers::CrashTolerance::survivors && stores_data)
+  if (tolerance == glomers::CrashTolerance::survivors && checker.stores_data())
     of_survivors = history_of_survivors(history);
   const History& guaranteed_history = of_survivors ? *of_survivors : history;
   CheckResult workload = check(checker, guaranteed_history, {options.consistency_models});
   check_final_ops(history, trial.main_phase + 5s, workload);
 
-  const StatsByF stats = operation_stats(history, checker.is_custom);
+  const StatsByF stats = operation_stats(checker, history);
   ChecksByName checks = {{stats_check, check_stats(history, stats)},
                          {availability_check, check_availability(trial, stats)}};
   bool passes_maelstrom = !tolerance && workload.verdict() == Verdict::valid;

@@ -1,4 +1,5 @@
-// The kafka checker.
+// The kafka checker, after jepsen.tests.kafka: no message may be lost, duplicated, skipped or
+// reordered.
 
 #include <set>
 #include <unordered_map>
@@ -6,6 +7,7 @@
 
 #include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/kafka/kafka_history.hpp"
+#include "tests/eddy/check/propagation.hpp"
 #include "tests/eddy/check/txn/cycles.hpp"
 
 namespace eddy {
@@ -240,8 +242,13 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
 // Errors that only --strict reports. --------------------------------------------------------------
 
 /// null-list: a poll returned null instead of a list. never-sent: it returned a message that no
-/// client sent. negative-offset: it returned a message with an offset below 0.
+/// client sent. negative-offset: it returned a message with an offset below 0. mismatched-reply: it
+/// returned keys that were not requested.
 void find_invalid_polls(const KafkaOp& op, CheckResult& result) {
+  if (const Json* keys = find_ptr(op.completion->extra, "unrequested"); keys && !keys->empty())
+    result.add_strict_only(
+        finding_kind::mismatched_reply,
+        Sentence("{} received the keys {}, which it had not requested.", op.client(), *keys));
   for (const KafkaLog* log : op.null_polls)
     result.add_strict_only(
         "null-list", Sentence("{} polled null instead of a list for {}.", op.client(), log->name()),
@@ -401,8 +408,6 @@ void add_worst_lag(const KafkaHistory& history, CheckResult& result) {
   result.summary = fmt::format("lag         at most {:.2f} s\n", worst_s);
 }
 
-}  // namespace
-
 CheckResult check_kafka(const History& history, const CheckOptions&) {
   const KafkaHistory kafka = read_kafka_history(history);
   CheckResult result;
@@ -434,6 +439,57 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
     else
       result.metrics["counts"][kind] = result.count(kind);
   return result;
+}
+
+/// While all nodes are connected, a poll must return something for each key that has had a message
+/// beyond the polled offset for 3 s.
+CheckResult check_poll_propagation(const History& history, const NetworkInfo& network) {
+  const KafkaHistory kafka = read_kafka_history(history);
+  StaleReads stale(history, network, 3s, 3s);
+  for (const KafkaLag& lag : find_lags(kafka)) {
+    const auto has_key = [&](const KafkaRecord& each) { return each.message->log->key == lag.key; };
+    if (std::ranges::any_of(lag.poll->polls, has_key) ||
+        !stale.must_see(*lag.poll->invocation, lag.known_since_ns))
+      continue;
+    stale.add(*lag.poll->invocation,
+              Sentence("polled nothing from key {}, where a new message had been waiting since",
+                       abbreviate(lag.key)),
+              lag.known_since_ns, {.key = lag.key});
+  }
+  return stale.result;
+}
+
+std::vector<Json> kafka_keys(const Op& op) {
+  std::vector<Json> keys;
+  for (const Json& step : op.value) {
+    if (op.f == "assign") keys.push_back(step);
+    if (op.f == "send") keys.push_back(step[1]);
+    if (op.f == "poll" && step.size() > 1)
+      for (const auto& [key, records] : step[1].items()) keys.emplace_back(key);
+  }
+  return keys;
+}
+
+std::vector<KeyedElement> kafka_elements(const Op& op) {
+  std::vector<KeyedElement> messages;
+  if (op.f == "send") messages.push_back({op.value[0][1], op.value[0][2][1]});
+  if (op.f == "poll")
+    for (const auto& [key, records] : op.value[0][1].items())
+      for (const Json& record : records) messages.push_back({key, record[1], /*was_read=*/true});
+  return messages;
+}
+
+}  // namespace
+
+Checker kafka_checker() {
+  return {.name = "kafka",
+          .operations = {"send", "poll", "assign", "crash", "txn"},
+          .client_operations = {"assign", "crash"},
+          .restart_operation = "crash",
+          .check = check_kafka,
+          .keys_of = kafka_keys,
+          .elements_of = kafka_elements,
+          .check_propagation = check_poll_propagation};
 }
 
 }  // namespace eddy

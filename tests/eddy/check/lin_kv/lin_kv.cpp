@@ -183,8 +183,8 @@ class KeyChecker {
   std::vector<const Op*> completions_;  ///< parallel to operations_
 };
 
-}  // namespace
-
+/// Each key must be linearizable. A failed operation is ignored. An operation with an unknown
+/// outcome may take effect at any later time, or never.
 CheckResult check_lin_kv(const History& history, const CheckOptions&) {
   const std::vector<std::size_t> pairs = pair_ops(history);
   Interner numbers;
@@ -214,6 +214,33 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
   }
   result.metrics = {{"failures", failures}, {"keys", entries}};
   return result;
+}
+
+/// A key that was written must still exist. The linearizability check covers its value.
+void check_final_keys(const FinalReads& reads, CheckResult& result) {
+  std::map<Json, const Op*> writes;  // by key: the first
+  for (const auto& [invocation, completion] : reads.main_phase)
+    if (completion.f == "write") writes.emplace(completion.value[0], &completion);
+  for (const Op* read : reads.failed) {
+    const auto write = writes.find(read->value[0]);
+    if (read->has_error("key-does-not-exist") && write != writes.end())
+      result.add(
+          finding_kind::lost,
+          Sentence("{} did not find key {} at the end, although {} had acknowledged it at {}.",
+                   client_of(*read), write->first, mention(*write->second, write->second->node),
+                   format_seconds(write->second->time_ns)),
+          {.key = write->first});
+  }
+}
+
+}  // namespace
+
+Checker lin_kv_checker() {
+  return {.name = "lin-kv",
+          .operations = {"write", "cas"},
+          .check = check_lin_kv,
+          .keys_of = [](const Op& op) { return std::vector<Json>(1, key_of(op)); },
+          .check_final_reads = check_final_keys};
 }
 
 }  // namespace eddy

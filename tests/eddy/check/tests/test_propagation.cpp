@@ -29,7 +29,7 @@ CheckResult check_propagation(const std::string& workload, const Script& script,
 }
 
 int stale_reads(const std::string& workload, const Script& script, Time latency = 0ms) {
-  return check_propagation(workload, script, latency).metrics["stale-count"].get<int>();
+  return static_cast<int>(check_propagation(workload, script, latency).count("stale-read"));
 }
 
 Script cut(const Links& links) {

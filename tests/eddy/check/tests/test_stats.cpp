@@ -8,7 +8,8 @@ using glomers::operator""ms;
 TEST_CASE("operations are counted by how they ended") {
   Script script;
   script.invoke(0, "read").ok(0).invoke(0, "read").fail(0).invoke(0, "write").info(0);
-  const StatsByF stats = operation_stats(script.invoke(1, "read").ok(1).fault("kill").history());
+  const StatsByF stats =
+      operation_stats(Checker(), script.invoke(1, "read").ok(1).fault("kill").history());
   REQUIRE(stats.size() == 2);
   CHECK(stats.at("read").ok == 2);
   CHECK(stats.at("read").fail == 1);
@@ -20,7 +21,7 @@ TEST_CASE("latencies are those of operations that are ok") {
   Script script;
   for (int i = 0; i < 100; ++i) script.invoke(0, "read").wait_ms(i).ok(0);
   script.invoke(0, "read").wait_ms(5000).info(0);
-  const OperationStats read = operation_stats(script.history()).at("read");
+  const OperationStats read = operation_stats(Checker(), script.history()).at("read");
   CHECK(read.p50_ms == 51);
   CHECK(read.p95_ms == 96);
   CHECK(read.p99_ms == 100);

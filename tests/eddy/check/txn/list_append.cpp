@@ -1,4 +1,4 @@
-// The checker of txn-list-append, after Kingsbury and Alvaro, "Elle: inferring isolation anomalies
+// The txn-list-append checker, after Kingsbury and Alvaro, "Elle: inferring isolation anomalies
 // from experimental observations", 2020. A list reveals the order of its appends, so all
 // dependencies are known, except those of appends that nobody read.
 
@@ -253,14 +253,34 @@ class ListChecker {
   std::map<std::int64_t, std::map<int, std::set<int>>> known_;
 };
 
-}  // namespace
-
 CheckResult check_txn_list_append(const History& history, const CheckOptions& options) {
   AnomalyCollector collector(options);
   const TxnHistory txns = read_append_txns(history);
   ListChecker checker(txns, collector);
   checker.find_anomalies();
   return check_txns(txns, checker.order_versions(), collector);
+}
+
+std::vector<KeyedElement> list_elements(const Op& op) {
+  std::vector<KeyedElement> elements;
+  for (const Json& micro_op : op.value) {
+    if (micro_op[0] == "append") elements.push_back({micro_op[1], micro_op[2]});
+    if (micro_op[0] == "r")
+      for (const Json& value : micro_op[2])
+        elements.push_back({micro_op[1], value, /*was_read=*/true});
+  }
+  return elements;
+}
+
+}  // namespace
+
+Checker list_append_checker() {
+  return {.name = "txn-list-append",
+          .operations = {"txn"},
+          .check = check_txn_list_append,
+          .answers = answers_txn,
+          .keys_of = keys_of_txn,
+          .elements_of = list_elements};
 }
 
 }  // namespace eddy

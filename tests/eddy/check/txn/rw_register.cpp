@@ -1,10 +1,11 @@
-// The checker of txn-rw-register: elle.rw-register with :wfr-keys?, as Maelstrom runs it.
+// The txn-rw-register checker: elle.rw-register with :wfr-keys?, as Maelstrom runs it.
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "tests/eddy/check/propagation.hpp"
 #include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
@@ -142,26 +143,6 @@ bool has_mixed_key_types(const TxnHistory& history) {
   return false;
 }
 
-}  // namespace
-
-TxnHistory read_register_txns(const History& history) {
-  TxnHistory result = read_txns(history, false, read_register_op);
-  for (Txn& txn : result.txns) find_external_accesses(result, txn);
-  return result;
-}
-
-VersionOrder order_register_versions(const TxnHistory& history) {
-  VersionOrder order = index_accesses(history);
-  add_writes_after_reads(history, order);
-  order.cyclic = cyclic_versions(order);
-  if (!order.cyclic.empty()) order.next.assign(order.next.size(), {});
-  // Every version that was written follows the initial one.
-  for (int version = 0; version < std::ssize(history.versions); ++version)
-    if (!history.is_initial(version) && !order.writers[version].empty())
-      order.next[history.initial(history.key_number(version))].push_back(version);
-  return order;
-}
-
 CheckResult check_txn_rw_register(const History& history, const CheckOptions& options) {
   AnomalyCollector collector(options);
   const TxnHistory txns = read_register_txns(history);
@@ -189,6 +170,122 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
   find_unwritten_reads(txns, collector.result);
   find_forgotten_keys(txns, collector.result);
   return check_txns(txns, order, collector);
+}
+
+/// One node's accesses to one register.
+struct RegisterUse {
+  std::map<Json, std::int64_t> last_seen;  ///< by value: the index of the completion
+  const OpPair* last_write = nullptr;
+  Json last_written;
+};
+
+/// Reports the final read if some node had overwritten the value that it returned.
+void find_overwrite(const Op& read, const Json& key, const Json& value,
+                    const std::map<std::string, RegisterUse>& uses, CheckResult& result) {
+  for (const auto& [node, use] : uses) {
+    const auto seen = use.last_seen.find(value);
+    if (!use.last_write || seen == use.last_seen.end()) continue;
+    if (seen->second > use.last_write->invocation.index) continue;
+    return result.add(
+        finding_kind::lost,
+        Sentence("{} read {} from key {} at the end, although {} had overwritten it with {}.",
+                 client_of(read), value, key, mention(use.last_write->completion, node),
+                 use.last_written),
+        {.key = key});
+  }
+}
+
+/// The final reads of a register must be equal. They must not return an overwritten value, or null
+/// if the register had a value.
+void check_final_registers(const FinalReads& reads, CheckResult& result) {
+  std::map<Json, std::map<std::string, RegisterUse>> uses;  // by key and node
+  std::map<Json, Sentence> proofs;                          // by key: evidence that it had a value
+  for (const OpPair& op : reads.main_phase)
+    for (const Json& step : op.completion.value) {
+      const Json& key = step[1];
+      const Json& value = step[2];
+      if (value.is_null()) continue;
+      if (!proofs.contains(key))
+        proofs[key] = Sentence("{} had {} {} at {}", mention(op.completion, op.completion.node),
+                               step[0] == "r" ? "returned" : "acknowledged a write of", value,
+                               format_seconds(op.completion.time_ns));
+      RegisterUse& use = uses[key][op.completion.node];
+      use.last_seen[value] = op.completion.index;
+      if (step[0] == "r") continue;
+      use.last_write = &op;
+      use.last_written = value;
+    }
+  std::map<Json, std::pair<const Op*, Json>> first_reads;  // by key
+  for (const auto& [node, ops] : reads.by_node)
+    for (const Json& step : ops.back()->value) {
+      const Op& read = *ops.back();
+      const Json& key = step[1];
+      const Json& value = step[2];
+      if (value.is_null() && proofs.contains(key))
+        result.add(finding_kind::lost,
+                   Sentence("{} read null from key {} at the end, although {}.", client_of(read),
+                            key, proofs[key]),
+                   {.key = key});
+      find_overwrite(read, key, value, uses[key], result);
+      const auto& [first, other] = first_reads.try_emplace(key, &read, value).first->second;
+      if (value != other)
+        result.add("diverged",
+                   Sentence("{} read {} from key {} at the end, but {} read {}.", client_of(read),
+                            value, key, client_of(*first), other),
+                   {.key = key});
+    }
+}
+
+/// While all nodes are connected, no read may return null 5 s after a write to the key.
+CheckResult check_register_propagation(const History& history, const NetworkInfo& network) {
+  StaleReads stale(history, network, 5s, 5s);
+  std::map<std::string, std::int64_t> written_ns;  // by key: when its first write was acknowledged
+  for (const auto& [invocation, completion] : completed_ops(history)) {
+    if (completion.type != OpType::ok) continue;
+    for (const Json& micro_op : completion.value) {
+      const std::string key = dump_json(micro_op[1]);
+      if (micro_op[0] != "r") {
+        written_ns.emplace(key, completion.time_ns);
+        continue;
+      }
+      const auto written = written_ns.find(key);
+      if (!micro_op[2].is_null() || written == written_ns.end()) continue;
+      if (stale.must_see(invocation, written->second))
+        stale.add(invocation, Sentence("read null from key {}, which had been written at", key),
+                  written->second, {.key = micro_op[1]});
+    }
+  }
+  return stale.result;
+}
+
+}  // namespace
+
+TxnHistory read_register_txns(const History& history) {
+  TxnHistory result = read_txns(history, false, read_register_op);
+  for (Txn& txn : result.txns) find_external_accesses(result, txn);
+  return result;
+}
+
+VersionOrder order_register_versions(const TxnHistory& history) {
+  VersionOrder order = index_accesses(history);
+  add_writes_after_reads(history, order);
+  order.cyclic = cyclic_versions(order);
+  if (!order.cyclic.empty()) order.next.assign(order.next.size(), {});
+  // Every version that was written follows the initial one.
+  for (int version = 0; version < std::ssize(history.versions); ++version)
+    if (!history.is_initial(version) && !order.writers[version].empty())
+      order.next[history.initial(history.key_number(version))].push_back(version);
+  return order;
+}
+
+Checker rw_register_checker() {
+  return {.name = "txn-rw-register",
+          .operations = {"txn"},
+          .check = check_txn_rw_register,
+          .answers = answers_txn,
+          .keys_of = keys_of_txn,
+          .check_final_reads = check_final_registers,
+          .check_propagation = check_register_propagation};
 }
 
 }  // namespace eddy

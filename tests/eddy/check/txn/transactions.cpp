@@ -159,6 +159,21 @@ TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& 
   return result;
 }
 
+bool answers_txn(const Json& reply, const Json& request) {
+  const auto answers_step = [](const Json& got, const Json& asked) {
+    if (!got.is_array() || !asked.is_array() || got.size() != 3 || asked.size() != 3) return false;
+    return got[0] == asked[0] && got[1] == asked[1] && (got[0] == "r" || got[2] == asked[2]);
+  };
+  return !request.is_array() ||
+         std::equal(reply.begin(), reply.end(), request.begin(), request.end(), answers_step);
+}
+
+std::vector<Json> keys_of_txn(const Op& op) {
+  std::vector<Json> keys;
+  for (const Json& micro_op : op.value) keys.push_back(micro_op[1]);
+  return keys;
+}
+
 VersionOrder index_accesses(const TxnHistory& history) {
   VersionOrder order;
   for (auto* vectors : {&order.readers, &order.writers, &order.next})

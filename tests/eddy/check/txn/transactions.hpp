@@ -86,6 +86,11 @@ struct TxnHistory {
 using ReadMicroOp = std::function<MicroOp(const Op& op, const Json& micro_op, TxnHistory& txns)>;
 TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& read_micro_op);
 
+/// For Checker::answers: the reply may only fill in the results of reads.
+bool answers_txn(const Json& reply, const Json& request);
+/// For Checker::keys_of.
+std::vector<Json> keys_of_txn(const Op& op);
+
 /// Who accessed each version, and which versions follow it. Indexed by version.
 struct VersionOrder {
   std::vector<std::vector<int>> readers;  ///< only transactions that are in the graph

@@ -1,0 +1,19 @@
+#pragma once
+
+#include "tests/eddy/check/checker.hpp"
+
+// Checks what survives crashes, as promised by glomers::CrashTolerance.
+
+namespace eddy {
+
+/// Returns the history as CrashTolerance::survivors sees it: an operation that succeeded on a node
+/// that later crashed has an unknown outcome.
+History history_of_survivors(History history);
+
+/// Checks what is left after crashes. Maelstrom's checkers cannot do this, because they do not
+/// compare the final reads of different nodes. Each node that received final operations must also
+/// complete one. The final operations start at index `first_final`.
+CheckResult check_crash_tolerance(const Checker& checker, const History& history,
+                                  std::int64_t first_final);
+
+}  // namespace eddy
