@@ -1,8 +1,6 @@
 #include "tests/eddy/workloads/client.hpp"
 
-#include <set>
-
-#include "tests/eddy/check/json.hpp"
+#include <fmt/format.h>
 
 namespace eddy {
 namespace {
@@ -19,45 +17,46 @@ Completion completion_of(const RpcResult& result, OnError on_error, const Json& 
   return {has_failed ? OpType::fail : OpType::info, value, description};
 }
 
-}  // namespace
-
-std::optional<SchemaError> find_schema_error(const Json& reply, const ReplySchema& schema) {
-  const auto mismatch = [&](const std::string& text) {
-    return SchemaError{text, short_json(reply)};
-  };
-  if (type_of(reply) != schema.type)
-    return mismatch(fmt::format("type must be \"{}\"", schema.type));
-  std::set<std::string> expected = {"type", "in_reply_to", "msg_id"};
-  for (const auto& [name, shape] : schema.fields) {
-    const Json* const value = find_ptr(reply, name);
-    if (!value) return mismatch(fmt::format("field '{}' is missing", name));
-    if (!shape.matches(*value))
-      return mismatch(fmt::format("field '{}' must be {}", name, shape.description));
-    expected.insert(name);
-  }
-  for (const auto& [name, value] : reply.items())
-    if (!schema.has_more && !expected.contains(name))
-      return mismatch(
-          fmt::format("field '{}' does not belong to {}", abbreviate(name), schema.type));
-  if (reply.contains("msg_id") && !is_integer(reply["msg_id"]))
-    return mismatch("field 'msg_id' must be an integer");
-  return std::nullopt;
+std::string reply_type_of(const Request& request) {
+  return std::string(type_of(request.body)) + "_ok";
 }
+
+/// Returns "" if the reply has this type and matches the schema.
+std::string why_malformed(const Json& reply, const std::string& type, const ReplySchema& schema) {
+  if (schema.allows_any_reply) return "";
+  if (type_of(reply) != type) return fmt::format("type must be \"{}\"", type);
+  if (schema.field) {
+    const Json* const value = find_ptr(reply, schema.field);
+    if (!value) return fmt::format("field '{}' is missing", schema.field);
+    if (!schema.field_shape.matches(*value))
+      return fmt::format("field '{}' must be {}", schema.field, schema.field_shape.description);
+  }
+  for (const auto& [name, value] : reply.items()) {
+    const bool is_expected = name == "type" || name == "in_reply_to" || name == "msg_id" ||
+                             (schema.field && name == schema.field);
+    if (!is_expected && !schema.allows_extra_fields)
+      return fmt::format("field '{}' does not belong to {}", abbreviate(name), type);
+  }
+  if (reply.contains("msg_id") && !is_integer(reply["msg_id"]))
+    return "field 'msg_id' must be an integer";
+  return "";
+}
+
+}  // namespace
 
 void call(ClientPort& port, const Invocation& invocation, Request request, Done done,
           std::function<void(const Json&)> on_reply) {
-  Json body = std::move(request.body);
-  port.rpc(std::move(body), [request = std::move(request), done = std::move(done),
-                             on_reply = std::move(on_reply),
-                             value = invocation.value](RpcResult result) {
-    if (!result.ok()) return done(completion_of(result, request.on_error, value));
+  auto complete = [type = reply_type_of(request), schema = request.reply,
+                   on_error = request.on_error, value = invocation.value, done = std::move(done),
+                   on_reply = std::move(on_reply)](RpcResult result) {
+    if (!result.ok()) return done(completion_of(result, on_error, value));
     Json& reply = *result.value;
-    if (const auto error = find_schema_error(reply, request.reply))
-      return done({OpType::info, value, Json::array({malformed_reply, error->reason, error->got})});
+    if (const std::string reason = why_malformed(reply, type, schema); !reason.empty())
+      return done({OpType::info, value, Json::array({malformed_reply, reason, short_json(reply)})});
     if (on_reply) return on_reply(reply);
-    const std::vector<ReplySchema::Field>& fields = request.reply.fields;
-    done({OpType::ok, fields.empty() ? Json(value) : std::move(reply[fields.front().name])});
-  });
+    done({OpType::ok, schema.field ? std::move(reply[schema.field]) : Json(value)});
+  };
+  port.rpc(std::move(request.body), std::move(complete));
 }
 
 void set_up(ClientPort& port, std::span<const Request> requests,
@@ -65,8 +64,10 @@ void set_up(ClientPort& port, std::span<const Request> requests,
   if (requests.empty()) return done(std::nullopt);
   port.rpc(requests[0].body, [=, &port](const RpcResult& result) {
     if (!result.ok()) return done(result.error->what());
-    const auto error = find_schema_error(*result.value, requests[0].reply);
-    if (error && !requests[0].reply.type.empty()) return done(error->text());
+    const Json& reply = *result.value;
+    const std::string reason = why_malformed(reply, reply_type_of(requests[0]), requests[0].reply);
+    if (!reason.empty())
+      return done(fmt::format("malformed reply: {}, got {}", reason, short_json(reply)));
     set_up(port, requests.subspan(1), done);
   });
 }

@@ -1,6 +1,7 @@
 #pragma once
 
-#include <fmt/format.h>
+// What the clients of all workloads share: sending a request, checking its reply, and completing
+// the operation.
 
 #include <algorithm>
 #include <functional>
@@ -63,29 +64,14 @@ bool is_list_of(const Json& json) {
   return shape::list.matches(json) && std::all_of(json.begin(), json.end(), matches);
 }
 
-/// A reply must have this type and all of these fields. Unless `has_more` is set, the only other
-/// fields allowed are msg_id and in_reply_to.
+/// What a successful reply must look like. Its type must be the request's type with "_ok" appended.
+/// Besides `field`, it may have only in_reply_to and msg_id.
 struct ReplySchema {
-  struct Field {
-    std::string name;
-    Shape shape;
-  };
-
-  std::string type;
-  std::vector<Field> fields = {};
-  bool has_more = false;
+  const char* field = nullptr;  ///< contains the result; null if there is none
+  Shape field_shape = shape::any;
+  bool allows_extra_fields = false;
+  bool allows_any_reply = false;
 };
-
-/// Why a reply does not match its schema.
-struct SchemaError {
-  std::string reason;  ///< "field 'value' must be a list"
-  std::string got;     ///< the reply, abbreviated
-
-  std::string text() const { return fmt::format("malformed reply: {}, got {}", reason, got); }
-};
-
-/// Returns nothing if the reply matches the schema.
-std::optional<SchemaError> find_schema_error(const Json& reply, const ReplySchema& schema);
 
 /// How an operation completes if its request gets an error or no reply.
 enum class OnError {
@@ -96,7 +82,7 @@ enum class OnError {
 
 struct Request {
   Json body;
-  ReplySchema reply;
+  ReplySchema reply = {};
   OnError on_error = OnError::fail_if_definite;
 };
 
@@ -106,15 +92,14 @@ using Done = std::function<void(Completion)>;
 using Client = std::function<void(const Invocation&, ClientPort&, Done done)>;
 
 /// Sends the request of an operation, and completes the operation:
-/// - as ok if the reply matches the schema, with the value of the schema's first field, or with the
-///   invocation's value if the schema has no fields. If `on_reply` is set, it must do this instead;
+/// - as ok if the reply matches the schema, with the value of the schema's field, or else with the
+///   invocation's value. If `on_reply` is set, it must complete the operation instead;
 /// - as `on_error` specifies after an error or a timeout;
-/// - as info after a malformed reply, with the error [malformed_reply, reason, got].
+/// - as info after a malformed reply, with the error [malformed_reply, reason, reply].
 void call(ClientPort& port, const Invocation& invocation, Request request, Done done,
           std::function<void(const Json& reply)> on_reply = nullptr);
 
-/// Sends the requests one at a time, and calls back with the first error, if any. A
-/// schema without a type accepts any reply.
+/// Sends the requests one at a time, and calls back with the first error, if any.
 void set_up(ClientPort& port, std::span<const Request> requests,
             const std::function<void(std::optional<std::string> error)>& done);
 

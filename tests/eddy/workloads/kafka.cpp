@@ -61,9 +61,8 @@ class KafkaClient {
     const Json& key = invocation.value.at(0).at(1);
     const Json& message = invocation.value.at(0).at(2);
     call(port, invocation,
-         {{{"type", "send"}, {"key", key}, {"msg", message}},
-          {"send_ok", {{"offset", shape::integer}}}},
-         done, [=](const Json& reply) {
+         {{{"type", "send"}, {"key", key}, {"msg", message}}, {"offset", shape::integer}}, done,
+         [=](const Json& reply) {
            const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
            done({OpType::ok, Json::array({sent})});
          });
@@ -88,13 +87,12 @@ class KafkaClient {
             fmt::format("{}{}: {}", commit_error_prefix, what, end.error[1].get<std::string>());
         done(end);
       };
-      call(port, invocation,
-           {{{"type", "commit_offsets"}, {"offsets", commits}}, {"commit_offsets_ok"}}, fail,
+      call(port, invocation, {.body = {{"type", "commit_offsets"}, {"offsets", commits}}}, fail,
            [done, polled](const Json&) { done(polled); });
     };
     call(port, invocation,
-         {{{"type", "poll"}, {"offsets", next_offsets_}}, {"poll_ok", {{"msgs", records_by_key}}}},
-         done, on_reply);
+         {{{"type", "poll"}, {"offsets", next_offsets_}}, {"msgs", records_by_key}}, done,
+         on_reply);
   }
 
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
@@ -112,7 +110,7 @@ class KafkaClient {
     }
     call(port, invocation,
          {{{"type", "list_committed_offsets"}, {"keys", invocation.value}},
-          {"list_committed_offsets_ok", {{"offsets", offsets_by_key}}},
+          {"offsets", offsets_by_key},
           OnError::always_fail},
          done, [finish](const Json& reply) {
            finish({{"committed", reply["offsets"]}});

@@ -16,19 +16,16 @@ Invocation kv_operation(const char* f, const Json& key, const Json& value = null
 void lin_kv_client(const Invocation& invocation, ClientPort& port, Done done) {
   const Json& key = invocation.value.at(0);
   const Json& value = invocation.value.at(1);
-  if (invocation.f == "read")
-    return call(port, invocation,
-                {{{"type", "read"}, {"key", key}},
-                 {"read_ok", {{"value", shape::any}}},
-                 OnError::always_fail},
-                done, [done, key](const Json& reply) {
-                  done({OpType::ok, Json::array({key, reply["value"]})});
-                });
-  Request request = {{{"type", "write"}, {"key", key}, {"value", value}}, {"write_ok"}};
+  if (invocation.f == "read") {
+    const Request read = {{{"type", "read"}, {"key", key}}, {"value"}, OnError::always_fail};
+    return call(port, invocation, read, done, [done, key](const Json& reply) {
+      done({OpType::ok, Json::array({key, reply["value"]})});
+    });
+  }
+  Json body = {{"type", "write"}, {"key", key}, {"value", value}};
   if (invocation.f == "cas")
-    request = {{{"type", "cas"}, {"key", key}, {"from", value.at(0)}, {"to", value.at(1)}},
-               {"cas_ok"}};
-  call(port, invocation, request, done);
+    body = {{"type", "cas"}, {"key", key}, {"from", value.at(0)}, {"to", value.at(1)}};
+  call(port, invocation, {.body = std::move(body)}, done);
 }
 
 /// Threads form groups of twice the number of nodes, and each group works on one key. As in

@@ -123,7 +123,7 @@ void add_request(const std::string& line, ProgramRequests& requests) {
   else if (!requests.load.empty())
     throw UsageError("`setup` and `final` come before the other requests");
   else if (set_up)
-    requests.set_up.push_back({body_of(invocation_of(*set_up, false)), {}});
+    requests.set_up.push_back({body_of(invocation_of(*set_up, false)), {.allows_any_reply = true}});
   else
     requests.final_operations.push_back(invocation_of(*final, true));
 }
@@ -174,7 +174,7 @@ bool repeats_request(const Json& asked, const Json& replied) {
 /// The value of an operation that succeeded has the fields of both the request and the reply, so
 /// that a checker rarely needs more than this one op.
 void program_client(const Invocation& invocation, ClientPort& port, Done done) {
-  Request request = {body_of(invocation), {.type = invocation.f + "_ok", .has_more = true}};
+  Request request = {body_of(invocation), {.allows_extra_fields = true}};
   call(port, invocation, request, done, [done, value = invocation.value](const Json& reply) {
     Json all = value.is_null() ? Json::object() : value;
     all.update(reply);

@@ -14,8 +14,7 @@ namespace {
 void echo_client(const Invocation& invocation, ClientPort& port, Done done) {
   // As in Maelstrom, the value in the history is the whole reply.
   const auto on_reply = [done](const Json& reply) { done({OpType::ok, reply}); };
-  call(port, invocation,
-       {{{"type", "echo"}, {"echo", invocation.value}}, {"echo_ok", {{"echo", shape::any}}}}, done,
+  call(port, invocation, {{{"type", "echo"}, {"echo", invocation.value}}, {"echo"}}, done,
        on_reply);
 }
 
@@ -27,7 +26,7 @@ Workload make_echo(const WorkloadOptions&) {
 }
 
 void unique_ids_client(const Invocation& invocation, ClientPort& port, Done done) {
-  call(port, invocation, {{{"type", "generate"}}, {"generate_ok", {{"id", shape::any}}}}, done);
+  call(port, invocation, {{{"type", "generate"}}, {"id"}}, done);
 }
 
 Workload make_unique_ids(const WorkloadOptions&) {
@@ -104,9 +103,8 @@ Client read_write_client(const Request& read, const Request& write, const char* 
 
 /// Returns the client of a set or a counter, whose reads return a value of this shape.
 Client add_client(const char* field, const Shape& value) {
-  return read_write_client(
-      {{{"type", "read"}}, {"read_ok", {{"value", value}}}, OnError::always_info},
-      {{{"type", "add"}}, {"add_ok"}, OnError::always_info}, field);
+  return read_write_client({{{"type", "read"}}, {"value", value}, OnError::always_info},
+                           {{{"type", "add"}}, {}, OnError::always_info}, field);
 }
 
 /// Generates as many reads as writes of the values 0, 1, 2, ...
@@ -118,11 +116,10 @@ auto mixed_generator(const char* write) {
 
 Workload make_broadcast(const WorkloadOptions& options) {
   const Json topology = make_topology(options.topology, options.nodes);
-  const Request read = {
-      {{"type", "read"}}, {"read_ok", {{"messages", shape::list}}}, OnError::always_fail};
+  const Request read = {{{"type", "read"}}, {"messages", shape::list}, OnError::always_fail};
   return {.next = mixed_generator("broadcast"),
-          .client = read_write_client(read, {{{"type", "broadcast"}}, {"broadcast_ok"}}, "message"),
-          .set_up = {Request{{{"type", "topology"}, {"topology", topology}}, {"topology_ok"}}},
+          .client = read_write_client(read, {.body = {{"type", "broadcast"}}}, "message"),
+          .set_up = {{.body = {{"type", "topology"}, {"topology", topology}}}},
           .next_final = each_thread({{.f = "read", .final = true}})};
 }
 

@@ -71,8 +71,12 @@ Completion end_of(const Operation& operation, FakePort& port) {
 }
 
 std::string schema_error(const char* reply, const ReplySchema& schema) {
-  const auto found = find_schema_error(Json::parse(reply), schema);
-  return found ? found->text() : "";
+  FakePort port;
+  port.reply(Json::parse(reply));
+  const Request read[] = {{{{"type", "read"}}, schema}};
+  std::string found = "no callback";
+  set_up(port, read, [&](const auto& error) { found = error.value_or(""); });
+  return found;
 }
 
 }  // namespace
@@ -121,7 +125,7 @@ TEST_CASE("a malformed reply ends any operation as info") {
 }
 
 TEST_CASE("a malformed reply is reported with what was expected") {
-  const ReplySchema schema = {"read_ok", {{"value", shape::integer}}};
+  const ReplySchema schema = {"value", shape::integer};
   CHECK(schema_error(R"({"type":"read_ok","value":3,"msg_id":1,"in_reply_to":2})", schema) == "");
   CHECK(schema_error(R"({"type":"add_ok","value":3})", schema) ==
         R"(malformed reply: type must be "read_ok", got {"type":"add_ok","value":3})");
