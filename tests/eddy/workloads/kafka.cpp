@@ -1,3 +1,5 @@
+// The kafka workload: clients send messages to logs, poll them, and commit offsets.
+
 #include <fmt/format.h>
 
 #include <limits>
@@ -45,6 +47,15 @@ Invocation poll_invocation() {
   return {"poll", Json::array({Json::array({"poll"})})};
 }
 
+/// Rewords the error of a poll to say that it came from the poll's commit.
+Completion blame_commit(Completion failed) {
+  Json& error = failed.error;
+  if (!error.is_array()) return failed;
+  const char* const what = error[0] == malformed_reply ? "" : " was refused";
+  error[1] = fmt::format("{}{}: {}", commit_error_prefix, what, error[1].get<std::string>());
+  return failed;
+}
+
 /// A producer and consumer. Each poll continues where the last one ended, and commits the offsets
 /// that it reached. A crash sends nothing and completes as info, so that a new client takes over.
 class KafkaClient {
@@ -60,8 +71,8 @@ class KafkaClient {
   void send(const Invocation& invocation, ClientPort& port, Done done) {
     const Json& key = invocation.value.at(0).at(1);
     const Json& message = invocation.value.at(0).at(2);
-    call(port, invocation,
-         {{{"type", "send"}, {"key", key}, {"msg", message}}, {"offset", shape::integer}}, done,
+    Json body = {{"type", "send"}, {"key", key}, {"msg", message}};
+    call(port, invocation, {std::move(body), {"offset", shape::integer}}, done,
          [=](const Json& reply) {
            const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
            done({OpType::ok, Json::array({sent})});
@@ -80,19 +91,12 @@ class KafkaClient {
         if (!messages[key].empty()) commits[key] = offset;
       }
       if (commits.empty()) return done(polled);
-      const auto fail = [done](Completion end) {
-        if (!end.error.is_array()) return done(end);
-        const char* const what = end.error[0] == malformed_reply ? "" : " was refused";
-        end.error[1] =
-            fmt::format("{}{}: {}", commit_error_prefix, what, end.error[1].get<std::string>());
-        done(end);
-      };
+      const auto fail = [done](Completion failed) { done(blame_commit(std::move(failed))); };
       call(port, invocation, {.body = {{"type", "commit_offsets"}, {"offsets", commits}}}, fail,
            [done, polled](const Json&) { done(polled); });
     };
-    call(port, invocation,
-         {{{"type", "poll"}, {"offsets", next_offsets_}}, {"msgs", records_by_key}}, done,
-         on_reply);
+    Json body = {{"type", "poll"}, {"offsets", next_offsets_}};
+    call(port, invocation, {std::move(body), {"msgs", records_by_key}}, done, on_reply);
   }
 
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
@@ -108,10 +112,8 @@ class KafkaClient {
       next_offsets_.clear();
       return finish(nullptr);
     }
-    call(port, invocation,
-         {{{"type", "list_committed_offsets"}, {"keys", invocation.value}},
-          {"offsets", offsets_by_key},
-          OnError::always_fail},
+    Json body = {{"type", "list_committed_offsets"}, {"keys", invocation.value}};
+    call(port, invocation, {std::move(body), {"offsets", offsets_by_key}, OnError::always_fail},
          done, [finish](const Json& reply) {
            finish({{"committed", reply["offsets"]}});
          });
@@ -135,17 +137,18 @@ Json keys_of(const Offsets& offsets) {
 class KafkaGenerator {
  public:
   explicit KafkaGenerator(const WorkloadOptions& options)
-      : concurrency_(options.concurrency),
+      : worker_count_(options.worker_count),
         p_assign_(options.strict ? 1.0 / 6 : 1.0 / 64),
         pool_(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key) {}
 
   /// Generates sends and polls in equal parts. Occasionally an operation is preceded by an assign
   /// of its key.
-  Invocation next(int /*thread*/, Random& random) {
+  Invocation next(int /*worker*/, Random& random) {
     if (!upcoming_) upcoming_ = pool_.next(random);
     const std::string key = std::to_string(upcoming_->key);
     if (random.chance(p_assign_)) return assign(key, random);
-    const KeyPool::Access access = *std::exchange(upcoming_, std::nullopt);
+    const KeyPool::Access access = *upcoming_;
+    upcoming_.reset();
     return access.is_write ? send_invocation(key, access.value) : poll_invocation();
   }
 
@@ -156,7 +159,7 @@ class KafkaGenerator {
       update_max(highest_, send[1], send[2][0]);
       update_max(unpolled_, send[1], send[2][0]);
     } else if (op.f == "poll") {
-      const auto consumer = consumers_.find(static_cast<int>(op.process % concurrency_));
+      const auto consumer = consumers_.find(static_cast<int>(op.process % worker_count_));
       for (const auto& [key, offset] : highest_offsets(op.value[0][1])) {
         update_max(highest_, key, offset);
         remove_reached(unpolled_, key, offset);
@@ -165,10 +168,10 @@ class KafkaGenerator {
     }
   }
 
-  /// Each thread gets a new client and polls all keys from the beginning, until it has read
+  /// Each worker gets a new client and polls all keys from the beginning, until it has read
   /// everything that was known when it began.
-  std::optional<FinalStep> next_final(int thread, Random& random) {
-    Consumer& consumer = consumers_.try_emplace(thread, Consumer{highest_}).first->second;
+  std::optional<FinalStep> next_final(int worker, Random& random) {
+    Consumer& consumer = consumers_.try_emplace(worker, Consumer{highest_}).first->second;
     if (consumer.unread.empty()) return std::nullopt;
     switch (consumer.steps++) {
       case 0:
@@ -185,7 +188,7 @@ class KafkaGenerator {
   }
 
  private:
-  /// A thread in the final phase.
+  /// A worker in the final phase.
   struct Consumer {
     Offsets unread;  ///< the offsets that it has not reached yet
     int steps = 0;
@@ -200,22 +203,22 @@ class KafkaGenerator {
     return {"assign", keys};
   }
 
-  int concurrency_;
+  int worker_count_;
   /// A client polls and commits only its assigned keys, so with Maelstrom's rare assigns most polls
   /// of a short test request nothing.
   double p_assign_;
   KeyPool pool_;
-  std::optional<KeyPool::Access> upcoming_;
-  Offsets highest_;                    ///< the highest offset sent or polled
+  std::optional<KeyPool::Access> upcoming_;  ///< drawn, but put off by an assign
+  Offsets highest_;                          ///< the highest offset sent or polled
   Offsets unpolled_;                   ///< the highest offset sent, if no poll has returned it
-  std::map<int, Consumer> consumers_;  ///< by thread
+  std::map<int, Consumer> consumers_;  ///< by worker
 };
 
 Workload make_kafka(const WorkloadOptions& options) {
   const auto generator = std::make_shared<KafkaGenerator>(options);
   return {.next = std::bind_front(&KafkaGenerator::next, generator),
           .client = KafkaClient(),
-          .crash_interval = Time(30s) / options.concurrency,
+          .crash_interval = Time(30s) / options.worker_count,
           .observe = std::bind_front(&KafkaGenerator::observe, generator),
           .next_final = std::bind_front(&KafkaGenerator::next_final, generator),
           .final_time_limit = 10s};

@@ -1,5 +1,7 @@
 #pragma once
 
+// Chooses the keys for the kafka and transaction workloads.
+
 #include <bit>
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,8 @@
+// The lin-kv workload: clients read, write and compare-and-set the values of keys.
+
 #include <algorithm>
 #include <memory>
 #include <set>
-#include <stdexcept>
 
 #include "tests/eddy/workloads/workload.hpp"
 
@@ -28,37 +29,37 @@ void lin_kv_client(const Invocation& invocation, ClientPort& port, Done done) {
   call(port, invocation, {.body = std::move(body)}, done);
 }
 
-/// Threads form groups of twice the number of nodes, and each group works on one key. As in
-/// Maelstrom, the first node_count threads only read; the others write and cas.
+/// Workers form groups of twice the number of nodes, and each group works on one key. As in
+/// Maelstrom, the first node_count workers only read; the others write and cas.
 class LinKvGenerator {
  public:
   explicit LinKvGenerator(const WorkloadOptions& options)
-      : node_count_(static_cast<int>(options.nodes.size())), concurrency_(options.concurrency) {
+      : node_count_(static_cast<int>(options.nodes.size())), worker_count_(options.worker_count) {
     const int group_size = 2 * node_count_;
-    if (concurrency_ % group_size != 0)
-      throw UsageError(
-          "lin-kv needs two clients for each node, or a multiple of that: --concurrency 2n");
-    for (int i = 0; i < concurrency_ / group_size; ++i)
+    require(worker_count_ % group_size == 0,
+            "lin-kv needs two clients for each node, or a multiple of that: --concurrency 2n");
+    for (int i = 0; i < worker_count_ / group_size; ++i)
       groups_.push_back({next_key_++, group_size});
   }
 
-  Invocation next(int thread, Random& random) {
+  Invocation next(int worker, Random& random) {
     constexpr std::uint64_t values = 5;
-    const std::int64_t key = group_of(thread).key;
-    if (thread < node_count_) return kv_operation("read", key);
+    const std::int64_t key = group_of(worker).key;
+    if (worker < node_count_) return kv_operation("read", key);
     const std::uint64_t value = random.below(values);
     if (random.below(3) == 0) return kv_operation("write", key, value);
     return kv_operation("cas", key, Json::array({value, random.below(values)}));
   }
 
-  /// After an operation with an unknown outcome, its thread continues as another process. The more
+  /// After an operation with an unknown outcome, its worker continues as another process. The more
   /// processes have used a key, the harder it is to check, so the group soon gets a new key.
   void observe(const Op& op) {
     constexpr int max_processes = 20;
     if (op.type != OpType::info) return;
-    Group& group = group_of(static_cast<int>(op.process % concurrency_));
+    Group& group = group_of(static_cast<int>(op.process % worker_count_));
     if (op.value[0] != group.key) return;
-    if (++group.processes > max_processes) group = {next_key_++, 2 * node_count_};
+    ++group.processes;
+    if (group.processes > max_processes) group = {next_key_++, 2 * node_count_};
   }
 
  private:
@@ -67,12 +68,12 @@ class LinKvGenerator {
     int processes = 0;  ///< how many have used the key
   };
 
-  Group& group_of(int thread) {
-    return groups_[static_cast<std::size_t>(thread / (2 * node_count_))];
+  Group& group_of(int worker) {
+    return groups_[static_cast<std::size_t>(worker / (2 * node_count_))];
   }
 
   int node_count_;
-  int concurrency_;
+  int worker_count_;
   std::int64_t next_key_ = 0;
   std::vector<Group> groups_;
 };
@@ -85,11 +86,11 @@ class StrictKvGenerator {
  public:
   explicit StrictKvGenerator(const WorkloadOptions& options)
       : node_count_(static_cast<int>(options.nodes.size())) {
-    while (next_key_ < std::max(2, options.concurrency / 20)) active_.push_back(next_key_++);
+    while (next_key_ < std::max(2, options.worker_count / 20)) active_.push_back(next_key_++);
   }
 
   /// Draws the same numbers regardless of the replies, so that shrinking can omit operations.
-  Invocation next(int /*thread*/, Random& random) {
+  Invocation next(int /*worker*/, Random& random) {
     std::int64_t& active = active_[random.below(active_.size())];
     const auto any_key = random.below(static_cast<std::uint64_t>(next_key_));
     const auto kind = random.below(8);
@@ -118,11 +119,11 @@ class StrictKvGenerator {
 
   /// One client of each node reads every key. If some type of operation has never succeeded, the
   /// client also runs each type on a new key.
-  std::optional<FinalStep> next_final(int thread, Random& random) {
-    if (thread >= node_count_) return std::nullopt;
-    FinalGenerator& next = finals_[thread];
-    if (!next) next = each_thread(final_operations());
-    return next(thread, random);
+  std::optional<FinalStep> next_final(int worker, Random& random) {
+    if (worker >= node_count_) return std::nullopt;
+    FinalGenerator& next = finals_[worker];
+    if (!next) next = each_worker(final_operations());
+    return next(worker, random);
   }
 
  private:
@@ -156,7 +157,7 @@ class StrictKvGenerator {
   std::int64_t next_value_ = 0;
   std::map<Json, Key> keys_;
   std::set<std::string> succeeded_;       ///< the types of operations that have succeeded
-  std::map<int, FinalGenerator> finals_;  ///< by thread
+  std::map<int, FinalGenerator> finals_;  ///< by worker
 };
 
 template <class Generator>

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <stdexcept>
 
 #include "tests/eddy/workloads/workload.hpp"
 
@@ -73,7 +72,7 @@ Indices neighbours_in(const std::string& topology, std::size_t i, std::size_t n)
   if (topology == "tree" || topology == "tree2") return neighbours_in_tree(i, n, 2);
   if (topology == "tree3") return neighbours_in_tree(i, n, 3);
   if (topology == "tree4") return neighbours_in_tree(i, n, 4);
-  if (topology != "total") throw UsageError("unknown topology: " + topology);
+  require(topology == "total", "unknown topology: " + topology);
   Indices others;
   for (std::size_t j = 0; j < n; ++j)
     if (j != i) others.push_back(j);
@@ -120,23 +119,23 @@ Workload make_broadcast(const WorkloadOptions& options) {
   return {.next = mixed_generator("broadcast"),
           .client = read_write_client(read, {.body = {{"type", "broadcast"}}}, "message"),
           .set_up = {{.body = {{"type", "topology"}, {"topology", topology}}}},
-          .next_final = each_thread({{.f = "read", .final = true}})};
+          .next_final = each_worker({{.f = "read", .final = true}})};
 }
 
 /// Maelstrom does not mark its last reads as final.
 Workload make_g_set(const WorkloadOptions&) {
   return {.next = mixed_generator("add"),
           .client = add_client("element", shape::list),
-          .next_final = each_thread({{"read"}})};
+          .next_final = each_worker({{"read"}})};
 }
 
-Invocation next_pn_counter(int /*thread*/, Random& random) {
+Invocation next_pn_counter(int /*worker*/, Random& random) {
   if (random.chance(0.5)) return {"read", nullptr};
   return {"add", static_cast<std::int64_t>(random.below(10)) - 5};
 }
 
 /// Maelstrom drops the negative deltas of pn-counter. That leaves two reads for each add.
-Invocation next_g_counter(int /*thread*/, Random& random) {
+Invocation next_g_counter(int /*worker*/, Random& random) {
   if (random.below(3) != 0) return {"read", nullptr};
   return {"add", random.below(5)};
 }
@@ -151,8 +150,8 @@ void use_large_deltas(Workload& workload) {
   workload.observe = [uncertain](const Op& op) {
     if (op.f == "add" && op.type != OpType::info) *uncertain += op.type == OpType::invoke ? 1 : -1;
   };
-  workload.next = [uncertain, next = workload.next](int thread, Random& random) {
-    Invocation invocation = next(thread, random);
+  workload.next = [uncertain, next = workload.next](int worker, Random& random) {
+    Invocation invocation = next(worker, random);
     const auto factor = static_cast<std::int64_t>(1 + random.below(25'000));
     if (invocation.f == "add" && *uncertain < max_uncertain)
       invocation.value = invocation.value.get<std::int64_t>() * factor;
@@ -163,12 +162,12 @@ void use_large_deltas(Workload& workload) {
 Workload make_counter(Invocation (*next)(int, Random&), const WorkloadOptions& options) {
   Workload workload = {.next = next,
                        .client = add_client("delta", shape::integer),
-                       .next_final = each_thread({{.f = "read", .final = true}})};
+                       .next_final = each_worker({{.f = "read", .final = true}})};
   if (options.strict) use_large_deltas(workload);
   return workload;
 }
 
-WorkloadSpec counter_kind(const std::string& name, bool can_decrease) {
+WorkloadSpec counter_spec(const std::string& name, bool can_decrease) {
   // With powers of two, a sum shows which adds it includes.
   const auto script = [=, adds = 0](const ScriptTurn& turn, Random& random) mutable -> Invocation {
     if (!turn.writes) return {"read"};
@@ -192,8 +191,8 @@ std::vector<WorkloadSpec> simple_workloads() {
            .final_reads = probe_after_faults({"generate"})},
           {.checker = find_checker("broadcast"), .make = make_broadcast, .has_topology = true},
           {find_checker("g-set"), make_g_set},
-          counter_kind("g-counter", /*can_decrease=*/false),
-          counter_kind("pn-counter", /*can_decrease=*/true)};
+          counter_spec("g-counter", /*can_decrease=*/false),
+          counter_spec("pn-counter", /*can_decrease=*/true)};
 }
 
 }  // namespace eddy

@@ -4,28 +4,29 @@
 
 #include <filesystem>
 #include <map>
-#include <stdexcept>
 
 namespace eddy {
 
-FinalGenerator each_thread(const std::vector<Invocation>& operations) {
+FinalGenerator each_worker(const std::vector<Invocation>& operations) {
   if (operations.empty()) return nullptr;
-  std::map<int, std::size_t> begun;  // by thread
-  return [=](int thread, Random&) mutable -> std::optional<FinalStep> {
-    if (begun[thread] == operations.size()) return std::nullopt;
-    return FinalStep{operations[begun[thread]++]};
+  std::map<int, std::size_t> begun;  // by worker
+  return [=](int worker, Random&) mutable -> std::optional<FinalStep> {
+    if (begun[worker] == operations.size()) return std::nullopt;
+    return FinalStep{operations[begun[worker]++]};
   };
 }
 
 const WorkloadSpec& find_workload(const std::string& name) {
   static const std::vector<WorkloadSpec> families[] = {
-      simple_workloads(), txn_workloads(), {kafka_workload(), lin_kv_workload()}};
+      simple_workloads(),
+      {txn_workload(/*has_lists=*/false), txn_workload(/*has_lists=*/true)},
+      {kafka_workload(), lin_kv_workload()}};
   for (const auto& family : families)
     for (const WorkloadSpec& spec : family)
       if (spec.checker.name == name) return spec;
-  static std::map<std::string, WorkloadSpec> programs;
+  static std::map<std::string, WorkloadSpec> custom;
   if (std::filesystem::exists(name))
-    return programs.try_emplace(name, program_workload(name)).first->second;
+    return custom.try_emplace(name, custom_workload(name)).first->second;
   throw UsageError(
       fmt::format("there is no workload '{}' and no such file; choose one of {}, or the path of a "
                   "custom workload",

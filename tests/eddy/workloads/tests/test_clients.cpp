@@ -63,7 +63,7 @@ constexpr Operation client_operations[] = {
      R"({"type":"cas_ok"})", "[3,[4,2]]", OpType::fail, OpType::info}};
 
 Client client_of(const Operation& operation) {
-  return find_workload(operation.workload).make({.nodes = {"n0"}, .concurrency = 2}).client;
+  return find_workload(operation.workload).make({.nodes = {"n0"}, .worker_count = 2}).client;
 }
 
 Completion end_of(const Operation& operation, FakePort& port) {

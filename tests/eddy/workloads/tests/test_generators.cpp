@@ -15,8 +15,8 @@ using glomers::from_ms;
 namespace {
 
 constexpr int draws = 10'000;
-/// lin-kv needs two threads per node.
-const WorkloadOptions three_nodes = {.nodes = {"n0", "n1", "n2"}, .concurrency = 6};
+/// lin-kv needs two workers per node.
+const WorkloadOptions three_nodes = {.nodes = {"n0", "n1", "n2"}, .worker_count = 6};
 
 std::vector<Invocation> draw(const std::string& workload, std::uint64_t seed = 1,
                              const WorkloadOptions& options = three_nodes) {
@@ -94,24 +94,24 @@ TEST_CASE("g-counter adds 0 to 4, and pn-counter -5 to 4") {
   for (const auto& [delta, count] : both) CHECK(is_about(count, 1.0 / 20));
 }
 
-TEST_CASE("broadcast, sets and counters end with one read per thread") {
+TEST_CASE("broadcast, sets and counters end with one read per worker") {
   for (const std::string name : {"broadcast", "g-counter", "pn-counter", "g-set"}) {
     CAPTURE(name);
     Random random(1);
     const auto workload = find_workload(name).make(three_nodes);
     CHECK(workload.next_final != nullptr);
-    for (const int thread : {1, 0}) {
-      const auto step = workload.next_final(thread, random);
+    for (const int worker : {1, 0}) {
+      const auto step = workload.next_final(worker, random);
       REQUIRE(step.has_value());
       CHECK(step->invocation.f == "read");
       CHECK(step->invocation.final == (name != "g-set"));
-      CHECK(!workload.next_final(thread, random));
+      CHECK(!workload.next_final(worker, random));
     }
   }
 }
 
-TEST_CASE("in lin-kv the first threads of a group read, and the others write") {
-  const WorkloadOptions two_groups = {.nodes = {"n0", "n1", "n2"}, .concurrency = 12};
+TEST_CASE("in lin-kv the first workers of a group read, and the others write") {
+  const WorkloadOptions two_groups = {.nodes = {"n0", "n1", "n2"}, .worker_count = 12};
   const auto workload = find_workload("lin-kv").make(two_groups);
   Random random(11);
   int writes = 0;
@@ -124,12 +124,12 @@ TEST_CASE("in lin-kv the first threads of a group read, and the others write") {
     CHECK(workload.next(6, random).value[0] == 1);  // the second group has its own key
   }
   CHECK(is_about(writes, 1.0 / 3));
-  CHECK_THROWS_AS(find_workload("lin-kv").make({.nodes = two_groups.nodes, .concurrency = 5}),
+  CHECK_THROWS_AS(find_workload("lin-kv").make({.nodes = two_groups.nodes, .worker_count = 5}),
                   UsageError);
 }
 
 TEST_CASE("lin-kv moves on to a new key after many lost operations") {
-  const auto workload = find_workload("lin-kv").make({.nodes = {"n0", "n1"}, .concurrency = 4});
+  const auto workload = find_workload("lin-kv").make({.nodes = {"n0", "n1"}, .worker_count = 4});
   Random random(1);
   const auto key = [&] { return workload.next(0, random).value[0].get<int>(); };
   Op lost;

@@ -23,7 +23,7 @@ Op kafka_op(const std::string& f, const char* value, std::int64_t process = 0) {
 }
 
 Workload make_kafka() {
-  return find_workload("kafka").make({.nodes = {"n0"}, .concurrency = 3});
+  return find_workload("kafka").make({.nodes = {"n0"}, .worker_count = 3});
 }
 
 std::vector<Invocation> draw_kafka(const Workload& workload) {
@@ -96,29 +96,29 @@ TEST_CASE("some assigns include the keys that have unread messages") {
 
 TEST_CASE("kafka clients crash every 30 s on average") {
   const auto workload = make_kafka();
-  CHECK(workload.crash_interval == 10s);  // three threads
+  CHECK(workload.crash_interval == 10s);  // three workers
 }
 
-TEST_CASE("in the final phase each thread reads all keys from the beginning to the end") {
+TEST_CASE("in the final phase each worker reads all keys from the beginning to the end") {
   const auto workload = make_kafka();
   Random random(1);
   workload.observe(kafka_op("send", R"([["send","10",[4,1]]])"));
   workload.observe(kafka_op("poll", R"([["poll",{"9":[[0,1]]}]])"));
   CHECK(workload.final_time_limit == 10s);
-  for (const int thread : {0, 1}) {
-    CHECK(workload.next_final(thread, random)->invocation.f == "crash");
-    const Invocation assign = workload.next_final(thread, random)->invocation;
+  for (const int worker : {0, 1}) {
+    CHECK(workload.next_final(worker, random)->invocation.f == "crash");
+    const Invocation assign = workload.next_final(worker, random)->invocation;
     CHECK(assign.f == "assign");
     CHECK(assign.value == Json({"9", "10"}));
     CHECK(assign.extra.at("seek-to-beginning") == true);
-    CHECK(workload.next_final(thread, random)->pause == 0s);
+    CHECK(workload.next_final(worker, random)->pause == 0s);
   }
   const auto poll = workload.next_final(1, random);
   REQUIRE(poll.has_value());
   CHECK(poll->invocation.f == "poll");
   CHECK(poll->pause < 400ms);
 
-  // Process 4 belongs to thread 1.
+  // Process 4 belongs to worker 1.
   workload.observe(kafka_op("poll", R"([["poll",{"9":[[0,1]],"10":[[3,9]]}]])", 4));
   CHECK(workload.next_final(1, random).has_value());
   workload.observe(kafka_op("poll", R"([["poll",{"10":[[4,1]]}]])", 4));

@@ -13,7 +13,8 @@ namespace {
 /// Draws operations one at a time, and reports each to the workload with this outcome.
 struct StrictLoad {
   explicit StrictLoad(const std::string& name, bool strict = true)
-      : workload(find_workload(name).make({.nodes = {"n0"}, .concurrency = 2, .strict = strict})) {}
+      : workload(find_workload(name).make({.nodes = {"n0"}, .worker_count = 2, .strict = strict})) {
+  }
 
   /// A lin-kv read that succeeds returns the last value written.
   Invocation run(OpType outcome) {

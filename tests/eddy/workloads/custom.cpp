@@ -13,7 +13,6 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
-#include <stdexcept>
 
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/os.hpp"
@@ -64,7 +63,8 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
   };
 
   const auto started = std::chrono::steady_clock::now();
-  for (bool has_exited = false, has_reported_wait = false; !has_exited;) {
+  bool has_reported_wait = false;
+  for (bool has_exited = false; !has_exited;) {
     // The pipes do not show the exit, because the program's children may keep them open.
     pollfd outputs[] = {{out.pipe.read_end, POLLIN, 0}, {log.pipe.read_end, POLLIN, 0}};
     poll(outputs, 2, 2);
@@ -81,8 +81,9 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
     const Time waited = std::chrono::steady_clock::now() - started;
     if (has_exited || waited < max_silent_wait) continue;
     if (waited > time_limit) return failure(fmt::format("did not finish in {} s", time_limit / 1s));
-    if (!std::exchange(has_reported_wait, true))
+    if (!has_reported_wait)
       std::cerr << fmt::format("waiting up to {} s for {} to finish\n", time_limit / 1s, name);
+    has_reported_wait = true;
   }
   const int status = program.terminate();
   if (WIFSIGNALED(status))
@@ -92,7 +93,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
 }
 
 /// What a program has printed for one test.
-struct ProgramRequests {
+struct CustomRequests {
   std::vector<Request> set_up;
   std::vector<Invocation> load;  ///< at least as many as the test may need, or all
   std::vector<Invocation> final_operations;
@@ -114,7 +115,7 @@ Json body_of(const Invocation& invocation) {
   return body;
 }
 
-void add_request(const std::string& line, ProgramRequests& requests) {
+void add_request(const std::string& line, CustomRequests& requests) {
   const Json json = parse_json(line, max_message_nesting);
   const Json* const set_up = find_ptr(json, "setup");
   const Json* const final = find_ptr(json, "final");
@@ -130,10 +131,10 @@ void add_request(const std::string& line, ProgramRequests& requests) {
 
 /// Runs the program until it has printed enough requests. This is done before the test, so that a
 /// slow program delays nothing.
-ProgramRequests read_requests(const Strings& command, std::size_t count) {
+CustomRequests read_requests(const Strings& command, std::size_t count) {
   constexpr std::size_t max_other_requests = 10'000;  // the output may be infinite
   const std::string name = join(command, " ");
-  ProgramRequests requests;
+  CustomRequests requests;
   std::size_t number = 0;
   const std::string failure = read_lines_from(command, "", 30s, [&](const std::string& line) {
     ++number;
@@ -148,18 +149,17 @@ ProgramRequests read_requests(const Strings& command, std::size_t count) {
                                    max_other_requests));
     return requests.load.size() < count;
   });
-  if (!failure.empty()) throw UsageError(failure);
-  if (requests.load.empty())
-    throw UsageError(fmt::format("`{}` printed no requests for the load", name));
+  require(failure.empty(), failure);
+  require(!requests.load.empty(), fmt::format("`{}` printed no requests for the load", name));
   return requests;
 }
 
 /// Caches the last result of read_requests(), because shrinking reruns one seed many times.
-std::shared_ptr<const ProgramRequests> requests_of(const Strings& command, std::size_t count) {
+std::shared_ptr<const CustomRequests> requests_of(const Strings& command, std::size_t count) {
   static std::pair<Strings, std::size_t> last;
-  static std::shared_ptr<const ProgramRequests> requests;
+  static std::shared_ptr<const CustomRequests> requests;
   if (last.first != command || last.second < count) {
-    requests = std::make_shared<const ProgramRequests>(read_requests(command, count));
+    requests = std::make_shared<const CustomRequests>(read_requests(command, count));
     last = {command, count};
   }
   return requests;
@@ -173,7 +173,7 @@ bool repeats_request(const Json& asked, const Json& replied) {
 
 /// The value of an operation that succeeded has the fields of both the request and the reply, so
 /// that a checker rarely needs more than this one op.
-void program_client(const Invocation& invocation, ClientPort& port, Done done) {
+void custom_client(const Invocation& invocation, ClientPort& port, Done done) {
   Request request = {body_of(invocation), {.allows_extra_fields = true}};
   call(port, invocation, request, done, [done, value = invocation.value](const Json& reply) {
     Json all = value.is_null() ? Json::object() : value;
@@ -207,7 +207,7 @@ Sentence sentence_of(const std::string& text, const History& history) {
   return text.ends_with('.') ? sentence : sentence + ".";
 }
 
-Workload make_program(const std::string& file, const WorkloadOptions& options) {
+Workload make_custom(const std::string& file, const WorkloadOptions& options) {
   Strings command = {file, "requests", std::to_string(options.seed)};
   command.insert(command.end(), options.nodes.begin(), options.nodes.end());
   const auto requests = requests_of(command, options.max_operations);
@@ -215,9 +215,9 @@ Workload make_program(const std::string& file, const WorkloadOptions& options) {
     return sent < requests->load.size() ? requests->load[sent++] : Invocation();
   };
   return {.next = next,
-          .client = program_client,
+          .client = custom_client,
           .set_up = requests->set_up,
-          .next_final = each_thread(requests->final_operations)};
+          .next_final = each_worker(requests->final_operations)};
 }
 
 /// Each line that the program prints is an anomaly: "wrong-sum: #17 read 3 instead of 5".
@@ -252,13 +252,13 @@ CheckResult check_with(const std::string& file, const History& history) {
 
 }  // namespace
 
-WorkloadSpec program_workload(const std::string& file) {
+WorkloadSpec custom_workload(const std::string& file) {
   // The name is also that of a directory in the store, beside the link `latest`.
   std::string name = std::filesystem::path(file).stem();
   if (name.starts_with('.') || name == "latest") name = "workload-" + name;
   const auto check = [file](const auto& history, const auto&) { return check_with(file, history); };
   return {.checker = {.name = name, .check = check, .is_custom = true},
-          .make = [file](const auto& options) { return make_program(file, options); }};
+          .make = [file](const auto& options) { return make_custom(file, options); }};
 }
 
 }  // namespace eddy

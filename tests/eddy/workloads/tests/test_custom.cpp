@@ -35,7 +35,7 @@ class Program {
   Program& operator=(const Program&) = delete;
 
   std::string file() const { return file_.string(); }
-  Checker checker() const { return program_workload(file()).checker; }
+  Checker checker() const { return custom_workload(file()).checker; }
   Workload make() const {
     static std::uint64_t seed = 0;  // another one each time, as eddy remembers requests
     return find_workload(file()).make({.nodes = {"n0", "n1"}, .seed = ++seed, .max_operations = 3});
@@ -198,7 +198,7 @@ TEST_CASE("many setup requests do not shorten the load") {
 }
 
 TEST_CASE("a workload's name is safe as the name of a directory in the store") {
-  CHECK(program_workload("./bank.py").checker.name == "bank");
+  CHECK(custom_workload("./bank.py").checker.name == "bank");
   for (const char* const file : {"./...py", "./..py", "./latest.py"})
-    CHECK(program_workload(file).checker.name.starts_with("workload-"));
+    CHECK(custom_workload(file).checker.name.starts_with("workload-"));
 }
