@@ -68,7 +68,7 @@ class TestCluster {
   void resume(const std::string& id) { cluster_.resume(id); }
 
   /// The number of messages sent so far between nodes, and between nodes and services.
-  std::uint64_t message_count() const { return network_.traffic().servers.sent; }
+  std::uint64_t message_count() const { return network_.traffic().server_messages; }
 
   const std::vector<std::string>& ids() const { return cluster_.ids(); }
   Time now() const { return loop_.now(); }

@@ -6,7 +6,8 @@
 namespace eddy {
 
 double Traffic::messages_per_operation() const {
-  return operations == 0 ? 0 : static_cast<double>(servers.sent) / static_cast<double>(operations);
+  return operations == 0 ? 0
+                         : static_cast<double>(server_messages) / static_cast<double>(operations);
 }
 
 double Traffic::bytes_per_operation() const {
@@ -14,18 +15,9 @@ double Traffic::bytes_per_operation() const {
 }
 
 Json Traffic::to_json() const {
-  const auto counts_json = [](const Counts& counts) -> Json {
-    return {
-        {"send-count", counts.sent}, {"recv-count", counts.received}, {"msg-count", counts.sent}};
-  };
-  const Counts all = {clients.sent + servers.sent, clients.received + servers.received};
-  Json json = {{"all", counts_json(all)},
-               {"clients", counts_json(clients)},
-               {"servers", counts_json(servers)},
-               {"services", services}};
-  json["servers"]["bytes"] = server_bytes;
+  Json json = {{"clients", {{"msg-count", client_messages}}},
+               {"servers", {{"msg-count", server_messages}, {"bytes", server_bytes}}}};
   if (operations > 0) {
-    json["all"]["msgs-per-op"] = static_cast<double>(all.sent) / static_cast<double>(operations);
     json["servers"]["msgs-per-op"] = messages_per_operation();
     json["servers"]["bytes-per-op"] = bytes_per_operation();
   }
@@ -75,9 +67,13 @@ void Network::send(Message sent) {
       .between_nodes = from == Role::node && to == Role::node,
       .message = std::make_shared<const Message>(std::move(sent))};
   const Message& message = *envelope.message;
-  ++traffic_.of(envelope.kind).sent;
-  if (!involves_client) traffic_.server_bytes += text_size(message.body);
-  if (to == Role::service) traffic_.services.insert(message.dest);
+  if (involves_client) {
+    ++traffic_.client_messages;
+  } else {
+    ++traffic_.server_messages;
+    traffic_.server_bytes += text_size(message.body);
+  }
+  if (to == Role::service) traffic_.uses_services = true;
   report(NetworkEvent::Kind::sent, envelope);
   if (involves_client) return enqueue(envelope, Time(0));
   const double loss = std::max(faults_.loss, envelope.between_nodes ? 0 : faults_.service_loss);
@@ -191,7 +187,6 @@ void Network::deliver(Receiver& receiver, const Envelope& envelope) {
       receiver.status == Status::up ||
       (receiver.status == Status::paused && receiver.received_in_pause++ < max_backlog);
   if (!receiver.on_receive || !accepts) return report(NetworkEvent::Kind::lost, envelope);
-  ++traffic_.of(envelope.kind).received;
   if (envelope.kind == Traffic::Kind::client)
     receivers_.at(envelope.message->src).last_latency = loop_.now() - envelope.sent_at;
   report(NetworkEvent::Kind::received, envelope);

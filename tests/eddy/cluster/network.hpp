@@ -23,25 +23,17 @@ namespace eddy {
 struct Traffic {
   enum class Kind { client, server };
 
-  struct Counts {
-    std::uint64_t sent = 0;
-    std::uint64_t received = 0;
-  };
-
-  Counts clients;
-  Counts servers;
+  std::uint64_t client_messages = 0;
+  std::uint64_t server_messages = 0;
   std::uint64_t server_bytes = 0;  ///< total size of server bodies, as compact JSON
-  std::set<std::string> services;  ///< the services that received requests
+  bool uses_services = false;      ///< whether any request was sent to a service
   std::size_t operations = 0;      ///< client operations; set by the caller
-
-  Counts& of(Kind kind) { return kind == Kind::client ? clients : servers; }
 
   /// These count traffic between servers, and return 0 if there were no operations.
   double messages_per_operation() const;
   double bytes_per_operation() const;
 
-  /// Returns {"all", "clients", "servers", "services"}, with the fields of Maelstrom's results.
-  /// "servers" also contains "bytes" and "bytes-per-op".
+  /// Returns {"clients", "servers"}, with the field names of Maelstrom's results.
   Json to_json() const;
 };
 

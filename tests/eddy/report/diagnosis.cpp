@@ -214,7 +214,7 @@ bool nodes_share_nothing(const Trial& trial) {
   const Results& results = trial.results;
   if (!results.stores_data || options.node_count == 1 || results.explanations.empty()) return false;
   const Explanation& first = results.explanations.front();
-  return trial.traffic.servers.sent == 0 && first.source == workload_check &&
+  return trial.traffic.server_messages == 0 && first.source == workload_check &&
          first.kind != finding_kind::mismatched_reply;
 }
 

@@ -43,7 +43,7 @@ std::string traffic_lines(const Trial& trial) {
     text =
         fmt::format("rate        {:.2f} of {:.2f} operations per second\n", trial.rate(), target);
   text += fmt::format("messages    {} in all, {} between servers",
-                      traffic.clients.sent + traffic.servers.sent, traffic.servers.sent);
+                      traffic.client_messages + traffic.server_messages, traffic.server_messages);
   if (traffic.operations > 0)
     text += fmt::format(", {:.2f} per operation", traffic.messages_per_operation());
   text += fmt::format("\nbytes       {} between servers", traffic.server_bytes);

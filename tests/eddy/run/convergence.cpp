@@ -16,13 +16,13 @@ constexpr std::uint64_t max_probes_per_second = 5;
 
 bool becomes_quiescent(EventLoop& loop, const Network& network, const Cluster& cluster) {
   std::uint64_t sent = 0;
-  loop.after(quiescence_limit, [&] { sent = network.traffic().servers.sent; });
+  loop.after(quiescence_limit, [&] { sent = network.traffic().server_messages; });
   loop.after(2 * quiescence_limit, [&] { loop.stop(); });
   loop.run();
   const std::size_t survivors = cluster.survivors().size();
   const std::size_t pairs = survivors * (cluster.ids().size() - survivors);
   constexpr std::uint64_t seconds = quiescence_limit / 1s;
-  return network.traffic().servers.sent - sent <= pairs * max_probes_per_second * seconds;
+  return network.traffic().server_messages - sent <= pairs * max_probes_per_second * seconds;
 }
 
 /// Sends the requests to every survivor, and returns whether all send the same replies.

@@ -147,8 +147,8 @@ std::vector<FaultSpan> effective_faults(const Trial& trial) {
   std::erase_if(faults, [&](const FaultSpan& fault) {
     const FaultKind& kind = *fault.kind;
     const bool acts_on_nodes = kind.has(FaultKind::stops) || kind.has(FaultKind::simulated);
-    const bool has_messages = kind.id == FaultId::services ? !trial.traffic.services.empty()
-                                                           : trial.traffic.servers.sent > 0;
+    const bool has_messages = kind.id == FaultId::services ? trial.traffic.uses_services
+                                                           : trial.traffic.server_messages > 0;
     return fault.effects.empty() || !(acts_on_nodes || has_messages);
   });
   return faults;

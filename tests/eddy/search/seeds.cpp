@@ -50,7 +50,7 @@ SeedRun run_seed(const TestOptions& test, const OnSeedProgress& on_progress) {
   Coverage coverage = {.load_s = glomers::to_ms(trial.main_phase) / 1000,
                        .operations = trial.traffic.operations,
                        .ok_operations = static_cast<std::uint64_t>(sum_of(results.stats).ok),
-                       .messages = trial.traffic.clients.sent + trial.traffic.servers.sent,
+                       .messages = trial.traffic.client_messages + trial.traffic.server_messages,
                        .node_counts = {test.node_count}};
   for (const FaultSpan& span : effective_faults(trial)) ++coverage.faults[span.kind->name];
   return {passed, "", trial.node_notes, strict_only_notes(results), coverage};

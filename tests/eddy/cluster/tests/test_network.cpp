@@ -166,11 +166,9 @@ TEST_CASE("traffic is counted separately for clients and servers") {
   Traffic traffic = ends.network.traffic();
   traffic.operations = 2;
   const Json net = traffic.to_json();
-  CHECK(net["servers"]["send-count"] == 3);
-  CHECK(net["servers"]["recv-count"] == 2);
+  CHECK(net["servers"]["msg-count"] == 3);
   CHECK(net["servers"]["msgs-per-op"] == 1.5);
   CHECK(net["clients"]["msg-count"] == 1);
-  CHECK(net["all"]["msg-count"] == 4);
 }
 
 TEST_CASE("a message to a name that never existed is an error, and to one that left is lost") {

@@ -28,7 +28,7 @@ TEST_CASE("good processes pass, and bad ones fail") {
   INFO(format_summary(good));
   CHECK(good.results.passed());
   CHECK(good.results.stats.at("echo").ok > 50);
-  CHECK(good.traffic.servers.sent == 0);
+  CHECK(good.traffic.server_messages == 0);
   CHECK(run_trial(process_options("unique-ids")).results.workload.verdict() == Verdict::invalid);
 }
 

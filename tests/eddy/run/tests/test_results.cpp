@@ -30,7 +30,7 @@ struct Recorded : Trial {
     }
     main_phase = 1s;
     quiescent = true;
-    traffic.servers.sent = 1;
+    traffic.server_messages = 1;
   }
 
   Results check() const { return check_trial(*this); }
@@ -250,7 +250,7 @@ TEST_CASE("a test is inconclusive only if faults explain the operations that fai
   const auto is_inconclusive = [](Script script, int read_at_ms, unsigned messages = 1) {
     script.at_ms(read_at_ms).invoke(0, "read").fail(0);
     Recorded test("broadcast", broadcast(script, 30'000, 1, 7));
-    test.traffic.servers.sent = messages;
+    test.traffic.server_messages = messages;
     const Results results = test.check();
     CHECK(results.anomalies().contains("stats"));
     return results.is_inconclusive();

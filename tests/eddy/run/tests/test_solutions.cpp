@@ -222,7 +222,7 @@ TEST_CASE("nodes on a busy machine do not make it busier") {
   for (const double lateness_ms : {0, 800, 1600}) {
     options.lateness_ms = lateness_ms;
     INFO(command_line(options));
-    CHECK(run_trial(options).traffic.servers.sent < 3500);
+    CHECK(run_trial(options).traffic.server_messages < 3500);
   }
 }
 
