@@ -34,14 +34,14 @@ Cluster::Cluster(EventLoop& loop, Network& network, Strings ids, const MakeHost&
     network_.add(id, Network::Role::node,
                  [this, &member](const Message& message) { handle_input(member, message); });
     network_.set_status(id, Network::Status::dead);
-    member.host =
-        make_host(id, [this, id](Message message) { handle_output(id, std::move(message)); });
+    member.host = make_host(
+        id, [this, &member](Message message) { handle_output(member, std::move(message)); });
   }
 }
 
 void Cluster::start(std::function<void()> on_ready) {
   on_ready_ = std::move(on_ready);
-  for (const std::string& id : ids_) start_node(id);
+  for (const std::string& id : ids_) restart(id);
 }
 
 void Cluster::kill(const std::string& id) {
@@ -61,24 +61,29 @@ void Cluster::crash(const std::string& id) {
 }
 
 void Cluster::restart(const std::string& id) {
-  if (members_.at(id).state == NodeState::dead && !has_crashed(id)) start_node(id);
-}
-
-void Cluster::start_node(const std::string& id) {
   Member& member = members_.at(id);
+  if (member.state != NodeState::dead || member.has_crashed) return;
   member.host->start();
   member.state = NodeState::starting;
   member.silenced = false;
   member.wrong_reply.clear();
   network_.set_status(id, Network::Status::up);
-  set_init_timeout(id);
+  set_init_timeout(member);
   network_.send(
       {init_client, id, {{"type", "init"}, {"msg_id", 1}, {"node_id", id}, {"node_ids", ids_}}});
 }
 
-void Cluster::set_init_timeout(const std::string& id) {
-  loop_.cancel(members_.at(id).init_timeout);
-  members_.at(id).init_timeout = loop_.after(10s, [this, id] { fail_init(id); });
+void Cluster::set_init_timeout(Member& member) {
+  loop_.cancel(member.init_timeout);
+  member.init_timeout = loop_.after(10s, [&member] {
+    std::string hint = "does it flush its output, and end each message with a newline?";
+    if (!member.host->has_read_all())
+      hint = "it has not read its standard input; the machine may be busy";
+    if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1";
+    member.host->fail(FailureKind::init_unanswered,
+                      fmt::format("did not reply to init within 10 s\n  ({})", hint),
+                      member.wrong_reply);
+  });
 }
 
 void Cluster::pause(const std::string& id) {
@@ -95,7 +100,7 @@ void Cluster::resume(const std::string& id) {
   if (member.state == NodeState::dead) return;
   network_.set_status(id, Network::Status::up);
   member.host->resume();
-  if (member.awaits_init_ok()) set_init_timeout(id);
+  if (member.awaits_init_ok()) set_init_timeout(member);
 }
 
 Strings Cluster::survivors() const {
@@ -113,15 +118,14 @@ bool Cluster::all_are_up() const {
 
 Strings Cluster::notes() const {
   Strings notes;
-  std::set<std::string> known = {""};  // all nodes run the same program, so skip repeats
-  for (const auto& [id, member] : members_)
-    if (const std::string note = member.host->note(); known.insert(note).second)
-      notes.push_back(fmt::format("{} {}", id, note));
-  for (const auto& [id, member] : members_)
+  std::set<std::string> seen;  // all nodes run the same program, so skip repeats
+  for (const auto& [id, member] : members_) {
+    const std::string note = member.host->note();
+    if (!note.empty() && seen.insert(note).second) notes.push_back(id + ' ' + note);
     if (member.sent_init_ok_twice)
-      notes.push_back(
-          fmt::format("{} replied to `init` twice. Maelstrom would soon ignore such a node. {}", id,
-                      duplicate_init_ok_advice));
+      notes.push_back(id + " replied to `init` twice. Maelstrom would soon ignore such a node. " +
+                      duplicate_init_ok_advice);
+  }
   return notes;
 }
 
@@ -137,9 +141,10 @@ void Cluster::handle_input(Member& member, const Message& message) {
   deliver_waiting(member);  // the node may need replies from others before it can reply
 }
 
-void Cluster::handle_output(const std::string& id, Message message) {
-  Member& member = members_.at(id);
-  if (member.silenced || silence_if_misbehaving(id, message)) return;
+void Cluster::handle_output(Member& member, Message message) {
+  NodeHost& sender = *member.host;
+  if (!member.silenced) silence_if_misbehaving(member, message);
+  if (member.silenced) return;
   if (!member.awaits_init_ok() && message.dest == init_client) {
     member.sent_init_ok_twice = true;
     return;
@@ -156,60 +161,58 @@ void Cluster::handle_output(const std::string& id, Message message) {
   }
   for (const std::string& name : {message.src, message.dest})
     if (!network_.has_endpoint(name))
-      fail(FailureKind::unknown_destination, id,
-           fmt::format("sent a message {} nobody: there is no '{}' in the network{}",
-                       name == message.src ? "in the name of" : "to", name, maelstrom_continues),
-           dump_json(message));
-  if (message.src != id) {
-    SpoofedSenders& spoofed = violations_.spoofed_senders[id];
-    if (spoofed.count++ == 0) {
-      spoofed.first = message;
-      spoofed.time = loop_.now();
-    }
+      sender.fail(
+          FailureKind::unknown_destination,
+          fmt::format("sent a message {} nobody: there is no '{}' in the network{}",
+                      name == message.src ? "in the name of" : "to", name, maelstrom_continues),
+          dump_json(message));
+  if (message.src != sender.id()) {
+    SpoofedSenders& spoofed = violations_.spoofed_senders[sender.id()];
+    if (spoofed.count == 0) spoofed = {.first = message, .time = loop_.now()};
+    ++spoofed.count;
   }
-  check_for_flood(id, message);
+  check_for_flood(sender, message);
   network_.send(std::move(message));
 }
 
-void Cluster::check_for_flood(const std::string& id, const Message& message) {
+void Cluster::check_for_flood(NodeHost& sender, const Message& message) {
   const std::string& dest = message.dest;
   std::size_t waiting = network_.queued_for(dest);
   if (waiting > max_queued)
-    fail(FailureKind::flood, id,
-         fmt::format("floods the network: {} messages are queued for {}", waiting, dest),
-         dump_json(message));
+    sender.fail(FailureKind::flood,
+                fmt::format("floods the network: {} messages are queued for {}", waiting, dest),
+                dump_json(message));
   if (const auto receiver = members_.find(dest); receiver != members_.end())
     waiting += receiver->second.host->unread_messages();
   if (waiting < suspicious_queued) return;
   Json body = message.body;
   if (body.is_object()) body.erase("msg_id");
   if (++flood_sample_[dest + dump_json(body)] == max_repeats)
-    fail(FailureKind::flood, id,
-         fmt::format(
-             "floods the network: {} messages are queued for {}, and it has just been sent the "
-             "same `{}` {} times\n"
-             "  (forward each message only once, and wait before you retry)",
-             waiting, dest, abbreviate(std::string(type_of(body))), max_repeats),
-         dump_json(message));
+    sender.fail(
+        FailureKind::flood,
+        fmt::format(
+            "floods the network: {} messages are queued for {}, and it has just been sent the "
+            "same `{}` {} times\n"
+            "  (forward each message only once, and wait before you retry)",
+            waiting, dest, abbreviate(std::string(type_of(body))), max_repeats),
+        dump_json(message));
   if (++flood_sample_size_ < max_flood_sample) return;
   flood_sample_.clear();
   flood_sample_size_ = 0;
 }
 
-/// Silences the node, and returns true, if Maelstrom would stop listening to it after this message.
-bool Cluster::silence_if_misbehaving(const std::string& id, const Message& message) {
-  Member& member = members_.at(id);
+/// Silences the node if Maelstrom would stop listening to it after this message.
+void Cluster::silence_if_misbehaving(Member& member, const Message& message) {
   const Time now = loop_.now();
   const auto silence = [&](const std::string& mistake, const std::string& advice) {
     const std::string reason = mistake + ", so it was ignored from then on, as in Maelstrom. ";
-    violations_.silenced.push_back({id, now, reason + advice});
-    return member.silenced = true;
+    violations_.silenced.push_back({member.host->id(), now, reason + advice});
+    member.silenced = true;
   };
   const bool is_empty_line = message.src.empty() && message.dest.empty();
   if (is_empty_line && member.awaits_init_ok())
-    fail(FailureKind::empty_line, id,
-         "printed an empty line before it replied to `init`" + std::string(maelstrom_continues),
-         "");
+    member.host->fail(FailureKind::empty_line,
+                      "printed an empty line before it replied to `init`" + maelstrom_continues);
   if (is_empty_line)
     return silence("printed an empty line", "End each message with one newline, not two");
   if (message.dest == init_client && !member.awaits_init_ok() &&
@@ -221,7 +224,7 @@ bool Cluster::silence_if_misbehaving(const std::string& id, const Message& messa
     const Time late = now - *left_at;
     if (name == message.dest && late < network_.last_latency_of(name)) {
       ++violations_.delayed_replies;
-      return false;
+      return;
     }
     const char* const advice =
         *left_at < member.initialized
@@ -233,39 +236,25 @@ bool Cluster::silence_if_misbehaving(const std::string& id, const Message& messa
                                name, glomers::to_ms(late)),
                    advice + abbreviate(dump_json(message)));
   }
-  return false;
 }
 
 void Cluster::handle_init_reply(const Message& reply) {
   const auto entry = members_.find(reply.src);
   if (entry == members_.end() || entry->second.state != NodeState::replied) return;
   if (type_of(reply.body) != "init_ok")
-    fail(FailureKind::no_init_ok, reply.src, "did not reply to init with init_ok",
-         dump_json(reply));
+    entry->second.host->fail(FailureKind::no_init_ok, "did not reply to init with init_ok",
+                             dump_json(reply));
   entry->second.state = NodeState::up;
   deliver_waiting(entry->second);
   network_.deliver_backlog(entry->first);
   const auto is_up = [](const auto& member) { return member.second.state == NodeState::up; };
-  if (on_ready_ && std::ranges::all_of(members_, is_up)) std::exchange(on_ready_, nullptr)();
+  if (!on_ready_ || !std::ranges::all_of(members_, is_up)) return;
+  on_ready_();
+  on_ready_ = nullptr;
 }
 
 void Cluster::deliver_waiting(Member& member) {
   for (const Message& message : std::exchange(member.waiting, {})) member.host->deliver(message);
-}
-
-void Cluster::fail_init(const std::string& id) {
-  const Member& member = members_.at(id);
-  std::string hint = "does it flush its output, and end each message with a newline?";
-  if (!member.host->has_read_all())
-    hint = "it has not read its standard input; the machine may be busy";
-  if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1";
-  fail(FailureKind::init_unanswered, id,
-       fmt::format("did not reply to init within 10 s\n  ({})", hint), member.wrong_reply);
-}
-
-void Cluster::fail(FailureKind kind, const std::string& id, const std::string& cause,
-                   const std::string& line) {
-  throw NodeFailure(kind, id, cause, line, host(id).last_log_lines());
 }
 
 }  // namespace eddy

@@ -1,5 +1,7 @@
 #pragma once
 
+// The nodes under test, and the rules of Maelstrom's protocol that they must follow.
+
 #include <functional>
 #include <map>
 #include <memory>
@@ -35,8 +37,8 @@ struct Violations {
   std::map<std::string, SpoofedSenders> spoofed_senders;  ///< by the node that sent them
 };
 
-/// The nodes under test. Starts them, sends `init`, and connects them to the network. The loop's
-/// run() throws NodeFailure if a node violates the protocol.
+/// Starts the nodes, sends `init`, and connects them to the network. The loop's run() throws
+/// NodeFailure if a node violates the protocol.
 class Cluster {
  public:
   Cluster(EventLoop& loop, Network& network, Strings ids, const MakeHost& make_host);
@@ -88,17 +90,13 @@ class Cluster {
     }
   };
 
-  void start_node(const std::string& id);
-  void set_init_timeout(const std::string& id);
+  void set_init_timeout(Member& member);
   void handle_input(Member& member, const Message& message);
-  void handle_output(const std::string& id, Message message);
-  void check_for_flood(const std::string& id, const Message& message);
+  void handle_output(Member& member, Message message);
+  void silence_if_misbehaving(Member& member, const Message& message);
+  void check_for_flood(NodeHost& sender, const Message& message);
   void handle_init_reply(const Message& reply);
-  bool silence_if_misbehaving(const std::string& id, const Message& message);
   void deliver_waiting(Member& member);
-  [[noreturn]] void fail_init(const std::string& id);
-  [[noreturn]] void fail(FailureKind kind, const std::string& id, const std::string& cause,
-                         const std::string& line);
 
   EventLoop& loop_;
   Network& network_;

@@ -6,20 +6,9 @@
 #include <utility>
 
 #include "glomers/ensure.hpp"
+#include "tests/eddy/check/json.hpp"
 
 namespace eddy {
-
-InProcessHost::InProcessHost(EventLoop& loop, Random random, glomers::Install install,
-                             const std::string& id, const NodeLog::Options& log,
-                             OnMessage on_message, Latency lateness, Scheduler* scheduler)
-    : loop_(loop),
-      random_(random),
-      install_(std::move(install)),
-      id_(id),
-      log_(id, log),
-      on_message_(std::move(on_message)),
-      lateness_(lateness),
-      scheduler_(scheduler) {}
 
 void InProcessHost::start() {
   const Time step = has_started_ ? random_.between(-max_wall_clock_step, max_wall_clock_step) : 0s;
@@ -31,8 +20,7 @@ void InProcessHost::start() {
   try {
     install_(*node_);
   } catch (const std::exception& error) {
-    throw NodeFailure(FailureKind::broken_start, id_, std::string("did not start: ") + error.what(),
-                      "", log_.last_lines());
+    fail(FailureKind::broken_start, std::string("did not start: ") + error.what());
   }
   last_step_ = clock_.to_local(loop_.now());
 }

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "glomers/node.hpp"
-#include "tests/eddy/check/json.hpp"
-#include "tests/eddy/cluster/module.hpp"
+#include "glomers/program.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
+#include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
 
@@ -18,7 +18,13 @@ class InProcessHost : public NodeHost {
   /// `lateness` delays its timers, as on a busy machine. `scheduler` may be null.
   InProcessHost(EventLoop& loop, Random random, glomers::Install install, const std::string& id,
                 const NodeLog::Options& log, OnMessage on_message, Latency lateness = {},
-                Scheduler* scheduler = nullptr);
+                Scheduler* scheduler = nullptr)
+      : NodeHost(id, log, std::move(on_message)),
+        loop_(loop),
+        random_(random),
+        install_(std::move(install)),
+        lateness_(lateness),
+        scheduler_(scheduler) {}
 
   void start() override;
   void kill() override;
@@ -26,7 +32,6 @@ class InProcessHost : public NodeHost {
   void resume() override;
   void set_clock_rate(double rate) override;
   void deliver(const Message& message) override;
-  std::deque<std::string> last_log_lines() const override { return log_.last_lines(); }
 
  private:
   Time step_time() const;
@@ -38,9 +43,6 @@ class InProcessHost : public NodeHost {
   EventLoop& loop_;
   Random random_;
   glomers::Install install_;
-  std::string id_;
-  NodeLog log_;
-  OnMessage on_message_;
   Latency lateness_;
   Scheduler* scheduler_;
 

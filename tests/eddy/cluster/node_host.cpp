@@ -61,10 +61,13 @@ void NodeLog::write(std::string_view text) {
     if (options_.show) std::cerr << fmt::format("{}: {}\n", node_, line);
     if (logs_message(line)) continue;
     last_lines_.push_back(line);
-    if (++lines_since_message_ > max_lines)
-      *last_lines_.erase(last_lines_.begin() + first_lines_kept) = "...";
-    else if (last_lines_.size() > max_lines)
+    ++lines_since_message_;
+    if (lines_since_message_ > max_lines) {
+      last_lines_.erase(last_lines_.begin() + first_lines_kept);
+      last_lines_[first_lines_kept] = "...";
+    } else if (last_lines_.size() > max_lines) {
       last_lines_.pop_front();
+    }
   }
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+// The interface through which a cluster runs one node, and what its implementations share.
+
 #include <cmath>
 #include <deque>
 #include <fstream>
@@ -8,14 +10,15 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
-#include <vector>
 
+#include "glomers/message.hpp"
 #include "tests/eddy/check/findings.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/latency.hpp"
-#include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
+
+using glomers::Message;
 
 /// A node exited, failed to start, or violated the protocol. what() includes the node, the cause,
 /// the offending line, and the end of the node's log.
@@ -30,7 +33,7 @@ struct NodeFailure : std::runtime_error {
 };
 
 /// Appended to the cause of a failure for which Maelstrom does not end the test.
-inline constexpr const char* maelstrom_continues =
+inline const std::string maelstrom_continues =
     "\n  (Maelstrom would silently continue, and ignore all further output of the node)";
 
 /// The standard error of one node.
@@ -69,7 +72,11 @@ class NodeHost {
   /// Called for each message that the node sends.
   using OnMessage = std::function<void(Message message)>;
 
+  NodeHost(const std::string& id, const NodeLog::Options& log, OnMessage on_message)
+      : id_(id), log_(id, log), on_message_(std::move(on_message)) {}
   virtual ~NodeHost() = default;
+
+  const std::string& id() const { return id_; }
 
   /// Starts the node. Only its files survive from earlier starts.
   virtual void start() = 0;
@@ -86,13 +93,27 @@ class NodeHost {
 
   virtual void deliver(const Message& message) = 0;
 
-  virtual std::deque<std::string> last_log_lines() const = 0;
+  std::deque<std::string> last_log_lines() const { return log_.last_lines(); }
   /// Whether the node has read all its input.
   virtual bool has_read_all() const { return true; }
   /// Returns how many delivered messages are waiting for room in the node's input pipe.
   virtual std::size_t unread_messages() const { return 0; }
   /// Returns a warning to print after the node's name, or "".
   virtual std::string note() const { return ""; }
+
+  /// Throws NodeFailure. `line` is the output that caused it, if any.
+  [[noreturn]] void fail(FailureKind kind, const std::string& cause, const std::string& line = "") {
+    read_log();
+    throw NodeFailure(kind, id_, cause, line, log_.last_lines());
+  }
+
+ protected:
+  /// Adds to the log what the node has written since the last call.
+  virtual void read_log() {}
+
+  const std::string id_;
+  NodeLog log_;
+  const OnMessage on_message_;
 };
 
 /// Creates the host of the node with this id.

@@ -31,11 +31,9 @@ Strings with_shell_if_needed(Strings command) {
 
 ProcessHost::ProcessHost(PollLoop& loop, Strings command, const std::string& id,
                          const NodeLog::Options& log, OnMessage on_message)
-    : loop_(loop),
-      command_(with_shell_if_needed(std::move(command))),
-      id_(id),
-      log_(id, log),
-      on_message_(std::move(on_message)) {
+    : NodeHost(id, log, std::move(on_message)),
+      loop_(loop),
+      command_(with_shell_if_needed(std::move(command))) {
   signal(SIGPIPE, SIG_IGN);  // write() reports EPIPE instead
 }
 
@@ -44,7 +42,6 @@ void ProcessHost::start() {
   const Pipe output = make_pipe();
   const Pipe log = make_pipe();
   const pid_t pid = start_process(command_, {input.read_end, output.write_end, log.write_end});
-  is_running_ = true;
   for (const int fd : {input.read_end, output.write_end, log.write_end}) close(fd);
   input_fd_ = input.write_end;
   output_fd_ = output.read_end;
@@ -66,11 +63,18 @@ int ProcessHost::end_process(bool is_exiting) {
 }
 
 void ProcessHost::kill() {
-  if (!is_running_) return;
-  end_process(false);
-  is_running_ = false;
+  if (is_running()) shut_down(/*is_exiting=*/false);
+}
+
+/// Calls end_process() and returns its result. Keeps the rest of the log, but no other output.
+int ProcessHost::shut_down(bool is_exiting) {
+  const int status = end_process(is_exiting);
   read_log();
-  close_files();
+  for (int* const fd : {&input_fd_, &output_fd_, &log_fd_, &exit_fd_}) close_file(*fd);
+  to_write_.clear();
+  written_ = unwritten_lines_ = 0;
+  partial_line_.clear();
+  return status;
 }
 
 void ProcessHost::pause() {
@@ -94,7 +98,7 @@ void ProcessHost::deliver(const Message& message) {
   const std::size_t waiting = to_write_.size() - written_;
   if (waiting > max_unread_input_bytes)
     fail(FailureKind::input_unread,
-         fmt::format("does not read its input: {} bytes are queued", waiting), "");
+         fmt::format("does not read its input: {} bytes are queued", waiting));
   loop_.watch(input_fd_, POLLOUT, [this] { write_input(); });
 }
 
@@ -126,21 +130,21 @@ void ProcessHost::read_output() {
     fail(FailureKind::no_newline,
          fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
          partial_line_);
-  if (has_ended && is_running_) handle_exit();
+  if (has_ended && is_running()) handle_exit();
 }
 
 void ProcessHost::handle_line(const std::string& line) {
   Message message;
-  bool has_more = false;
+  bool has_trailing_text = false;
   try {
-    message = parse_output_line(line, has_more);
+    message = parse_output_line(line, has_trailing_text);
   } catch (const std::invalid_argument& error) {
     std::string cause = fmt::format("printed a line that is not a message: {}", error.what());
     if (!line.starts_with('{'))
       cause += "\n  standard output is for messages only: print other text to standard error";
     fail(FailureKind::not_a_message, cause + maelstrom_continues, line);
   }
-  if (has_more && note_.empty())
+  if (has_trailing_text && note_.empty())
     note_ =
         "printed more than one value on a line (are two threads printing at once?); as in "
         "Maelstrom, only the first counts: " +
@@ -158,13 +162,12 @@ void ProcessHost::read_log() {
 void ProcessHost::drain_and_fail() {
   read_pending(output_fd_, partial_line_);
   for (const std::string& line : take_lines(partial_line_)) handle_line(line);
-  if (is_running_) handle_exit();
+  if (is_running()) handle_exit();
 }
 
 void ProcessHost::handle_exit() {
-  const int status = end_process(true);  // the output closes just before the exit
-  is_running_ = false;
   const std::string line = partial_line_;
+  const int status = shut_down(/*is_exiting=*/true);  // the output closes just before the exit
   if (WIFEXITED(status))
     fail(FailureKind::exited, fmt::format("exited with status {}", WEXITSTATUS(status)), line);
   const int signal_number = WTERMSIG(status);
@@ -175,12 +178,6 @@ void ProcessHost::handle_exit() {
        fmt::format("was killed by signal {} ({})", signal_number, strsignal(signal_number)), line);
 }
 
-void ProcessHost::fail(FailureKind kind, const std::string& cause, const std::string& line) {
-  read_log();
-  if (!is_running_) close_files();
-  throw NodeFailure(kind, id_, cause, line, log_.last_lines());
-}
-
 void ProcessHost::close_file(int& fd) {
   if (fd < 0) return;
   loop_.unwatch(fd);
@@ -188,20 +185,13 @@ void ProcessHost::close_file(int& fd) {
   fd = -1;
 }
 
-void ProcessHost::close_files() {
-  for (int* const fd : {&input_fd_, &output_fd_, &log_fd_, &exit_fd_}) close_file(*fd);
-  to_write_.clear();
-  written_ = unwritten_lines_ = 0;
-  partial_line_.clear();
-}
-
-Message parse_output_line(std::string_view line, bool& has_more) {
+Message parse_output_line(std::string_view line, bool& has_trailing_text) {
   const auto reject = [](const std::string& why) { throw std::invalid_argument(why); };
-  has_more = false;
+  has_trailing_text = false;
   if (line.find_first_not_of(" \t\r") == std::string_view::npos) return {};
   Json json;
   try {
-    json = parse_json(line, max_message_nesting, &has_more);
+    json = parse_json(line, max_message_nesting, &has_trailing_text);
   } catch (const JsonError& error) {
     reject(fmt::format("{} at byte {} of {}", error.what(), error.byte + 1, line.size()));
   }

@@ -3,7 +3,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "tests/eddy/cluster/node_host.hpp"
 #include "tests/eddy/cluster/os.hpp"
@@ -21,20 +20,14 @@ class ProcessHost : public NodeHost {
               OnMessage on_message);
   ~ProcessHost() override { kill(); }
 
-  const std::string& id() const { return id_; }
-
   void start() override;
   void kill() override;
   void pause() override;
   void resume() override;
   void deliver(const Message& message) override;
-  std::deque<std::string> last_log_lines() const override { return log_.last_lines(); }
   bool has_read_all() const override;
   std::size_t unread_messages() const override { return unwritten_lines_; }
   std::string note() const override { return note_; }
-
-  /// Throws NodeFailure.
-  [[noreturn]] void fail(FailureKind kind, const std::string& cause, const std::string& line = "");
 
  protected:
   const std::filesystem::path& directory() const { return directory_.path(); }
@@ -46,24 +39,21 @@ class ProcessHost : public NodeHost {
 
   virtual void write_input();
   virtual void read_output();
-  virtual void read_log();
+  void read_log() override;
 
  private:
+  bool is_running() const { return output_fd_ >= 0; }
+  int shut_down(bool is_exiting);
   void handle_line(const std::string& line);
   void drain_and_fail();
   [[noreturn]] void handle_exit();
   void close_file(int& fd);
-  void close_files();
 
   PollLoop& loop_;
   Strings command_;
-  std::string id_;
-  NodeLog log_;
   TemporaryDirectory directory_;
-  OnMessage on_message_;
 
   std::optional<ChildProcess> process_;  ///< unless a subclass starts the process
-  bool is_running_ = false;
   int input_fd_ = -1;
   int output_fd_ = -1;
   int log_fd_ = -1;
@@ -77,9 +67,9 @@ class ProcessHost : public NodeHost {
 
 /// Parses a line of a node's output by Maelstrom's rules: an object with the strings `src` and
 /// `dest`, any `body`, an optional integer `id`, and no other field. Ignores text after the object,
-/// and sets `has_more` if there is any. An empty line yields an empty `src` and `dest`. Throws
-/// std::invalid_argument.
-Message parse_output_line(std::string_view line, bool& has_more);
+/// and sets `has_trailing_text` if there is any. An empty line yields an empty `src` and `dest`.
+/// Throws std::invalid_argument.
+Message parse_output_line(std::string_view line, bool& has_trailing_text);
 
 /// Returns what is wrong with a script's "#!" line, for which execv() would only report a missing
 /// file. Returns "" if the line is fine or the program is not a script.

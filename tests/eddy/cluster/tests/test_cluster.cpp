@@ -11,18 +11,19 @@ const Json init_ok = {{"type", "init_ok"}, {"in_reply_to", 1}};
 /// A node that only notes what it receives, and replies to `init` if `replies` is set.
 class FakeHost : public NodeHost {
  public:
-  FakeHost(std::string id, bool replies, OnMessage on_message, std::vector<std::string>& log)
-      : id_(std::move(id)), replies_(replies), on_message_(std::move(on_message)), log_(log) {}
+  FakeHost(const std::string& id, bool replies, OnMessage on_message, Strings& events)
+      : NodeHost(id, {}, std::move(on_message)), replies_(replies), events_(events) {
+    log_.write("its last words\n");
+  }
 
-  void start() override { log_.push_back(id_ + " start"); }
-  void kill() override { log_.push_back(id_ + " kill"); }
+  void start() override { events_.push_back(id_ + " start"); }
+  void kill() override { events_.push_back(id_ + " kill"); }
   void pause() override {}
   void resume() override {}
   void deliver(const Message& message) override {
-    log_.push_back(id_ + " gets " + message.type());
+    events_.push_back(id_ + " gets " + message.type());
     if (message.type() == "init" && replies_) on_message_({id_, message.src, init_ok});
   }
-  std::deque<std::string> last_log_lines() const override { return {"its last words"}; }
   bool has_read_all() const override { return has_read; }
 
   /// Sends the message as the node.
@@ -31,10 +32,8 @@ class FakeHost : public NodeHost {
   bool has_read = true;
 
  private:
-  std::string id_;
   bool replies_;
-  OnMessage on_message_;
-  std::vector<std::string>& log_;
+  Strings& events_;
 };
 
 /// Two nodes, of which n0 replies to `init`, and a client.

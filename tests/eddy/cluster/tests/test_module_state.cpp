@@ -3,7 +3,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/cluster/in_process_host.hpp"
+#include "tests/eddy/cluster/module.hpp"
 
 // CMake defines STATE_PROBES as the directory with the modules of broken_node/state_probe.cpp.
 

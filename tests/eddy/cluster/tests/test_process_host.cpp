@@ -145,29 +145,29 @@ TEST_CASE("a node finds its files again after a kill") {
 }
 
 TEST_CASE("a line of output is a JSON object with src, dest, any body and perhaps an id") {
-  bool has_more = false;
+  bool has_trailing_text = false;
   const Message message =
-      parse_output_line(R"({"src":"n0","dest":"c1","body":"x","id":3})", has_more);
+      parse_output_line(R"({"src":"n0","dest":"c1","body":"x","id":3})", has_trailing_text);
   CHECK(message.dest == "c1");
   CHECK(message.body == "x");
-  CHECK(parse_output_line(" \r", has_more).dest.empty());
+  CHECK(parse_output_line(" \r", has_trailing_text).dest.empty());
   for (const char* bad :
        {"hello", "[]", R"({"src":"n0","body":{}})", R"({"src":1,"dest":"c1","body":{}})",
         R"({"src":"n0","dest":"c1","body":{},"id":"3"})",
         R"({"src":"n0","dest":"c1","body":{},"extra":1})"}) {
     CAPTURE(bad);
-    CHECK_THROWS_AS(parse_output_line(bad, has_more), std::invalid_argument);
+    CHECK_THROWS_AS(parse_output_line(bad, has_trailing_text), std::invalid_argument);
   }
 }
 
 TEST_CASE("of several values on a line the first one counts") {
   const std::string line = R"({"src":"n0","dest":"c1","body":{"brackets":"}{\"}"}})";
-  bool has_more = true;
-  CHECK(parse_output_line(line + " \r", has_more).dest == "c1");
-  CHECK(!has_more);
+  bool has_trailing_text = true;
+  CHECK(parse_output_line(line + " \r", has_trailing_text).dest == "c1");
+  CHECK(!has_trailing_text);
   for (const std::string& more : {line, std::string(" # done"), std::string("}")}) {
-    CHECK(parse_output_line(line + more, has_more).body["brackets"] == "}{\"}");
-    CHECK(has_more);
+    CHECK(parse_output_line(line + more, has_trailing_text).body["brackets"] == "}{\"}");
+    CHECK(has_trailing_text);
   }
 }
 

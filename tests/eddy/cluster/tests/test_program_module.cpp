@@ -6,6 +6,7 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/in_process_host.hpp"
+#include "tests/eddy/cluster/module.hpp"
 
 // CMake defines EDDY_BROKEN_NODE as the path of a program, which has its module beside it.
 
