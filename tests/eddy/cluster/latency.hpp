@@ -2,12 +2,29 @@
 
 // Random delays. The same seed gives the same delays on every platform.
 
+#include <algorithm>
+
 #include "glomers/random.hpp"
 
 namespace eddy {
 
 using glomers::Random;
 using glomers::Time;
+
+/// Draws from the exponential distribution with mean 1. Uses von Neumann's method, which only
+/// compares numbers, because the last bits of std::log() differ between platforms.
+inline double exponential(Random& random) {
+  for (double whole = 0;; ++whole) {
+    const double first = random.uniform();
+    double last = first;
+    bool odd = true;
+    for (double next = random.uniform(); next < last; next = random.uniform()) {
+      last = next;
+      odd = !odd;
+    }
+    if (odd) return whole + first;
+  }
+}
 
 /// A random delay, such as a message's latency or a late wake-up.
 struct Latency {
@@ -17,13 +34,20 @@ struct Latency {
   Time mean{0};
   Distribution distribution = Distribution::constant;
 
-  Time draw(Random& random) const;
+  Time draw(Random& random) const {
+    if (distribution == Distribution::uniform) return random.between(Time(0), 2 * mean);
+    if (distribution == Distribution::constant) return mean;
+    return Time(static_cast<Time::rep>(exponential(random) * static_cast<double>(mean.count())));
+  }
 };
 
-/// Draws from the exponential distribution with mean 1.
-double exponential(Random& random);
-
 /// Draws a time between `low` and `high`. Each power of two is equally likely.
-Time log_uniform(Time low, Time high, Random& random);
+inline Time log_uniform(Time low, Time high, Random& random) {
+  low = std::max(low, Time(1));
+  std::uint64_t doublings = 1;
+  while (low * (std::int64_t{1} << doublings) < high) ++doublings;
+  const Time from = low * (std::int64_t{1} << random.below(doublings));
+  return random.between(from, std::min(2 * from, high));
+}
 
 }  // namespace eddy
