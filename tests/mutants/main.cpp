@@ -26,7 +26,7 @@ struct Hunt {
   eddy::TestOptions test;
   std::uint64_t seeds = 10;
   double max_messages = std::numeric_limits<double>::infinity();  ///< per operation
-  bool fuzzes = false;  ///< each seed draws its options, as in `eddy fuzz`
+  eddy::SearchKind kind = eddy::SearchKind::sweep;
   double max_bytes = std::numeric_limits<double>::infinity();
   std::string script;
   double long_fault_ms = 1000;
@@ -48,7 +48,7 @@ Hunt parse(const std::string& scenario) {
     if (name == "seeds")
       hunt.seeds = std::stoul(word);
     else if (name == "fuzz") {
-      hunt.fuzzes = true;
+      hunt.kind = eddy::SearchKind::fuzz;
       hunt.seeds = std::stoul(word);
     } else if (name == "max-messages")
       hunt.max_messages = std::stod(word);
@@ -69,9 +69,8 @@ Hunt parse(const std::string& scenario) {
 /// What is wrong in the first seed that fails; empty if none does.
 std::string sweep(Hunt hunt) {
   for (hunt.test.seed = 1; hunt.test.seed <= hunt.seeds; ++hunt.test.seed) {
-    const eddy::TestOptions test =
-        hunt.fuzzes ? eddy::draw_fuzz_test({hunt.test}, hunt.test.seed) : hunt.test;
-    const eddy::Trial trial = eddy::run_trial(test);
+    const eddy::Trial trial =
+        eddy::run_trial(eddy::SeedTests{hunt.test, hunt.kind}.at(hunt.test.seed));
     const eddy::Results& results = trial.results;
     std::set<std::string> anomalies = results.anomalies();
     if (trial.traffic.messages_per_operation() > hunt.max_messages) anomalies.insert("messages");
@@ -86,8 +85,7 @@ std::string sweep(Hunt hunt) {
 std::string explore(const Hunt& hunt) {
   const eddy::ExploredTest test = {hunt.test, eddy::parse_script(hunt.test, hunt.script),
                                    glomers::from_ms(hunt.long_fault_ms)};
-  const eddy::Exploration found =
-      eddy::explore(test, {.deviations = hunt.deviations}, [](const eddy::Exploration&) {});
+  const eddy::Exploration found = eddy::explore(test, {.deviations = hunt.deviations});
   if (!found.failure) return "";
   return eddy::to_string(found.failure->schedule) + ": " + found.failure->anomalies;
 }

@@ -9,6 +9,7 @@
 #include "tests/eddy/check/edn.hpp"
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cli/commands.hpp"
+#include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/summary.hpp"
 
@@ -19,7 +20,7 @@ namespace {
 /// the history is not in a test's directory.
 Strings models_of_test(const std::filesystem::path& history) {
   const std::filesystem::path directory = history.parent_path();
-  if (!std::filesystem::exists(directory / "results.json")) return models_of_run(directory);
+  if (!std::filesystem::exists(directory / "results.json")) return maelstrom_models(directory);
   return read_results(directory).at("options").at("consistency-models");
 }
 
@@ -48,7 +49,7 @@ int check_command(const Arguments& args) {
   std::string file = "-";
   bool as_json = false;
   std::vector<Flag> table = test_flags(test, {"workload", "consistency-models", "strict"});
-  table.push_back({"json", &as_json, "print the checker's full result as JSON"});
+  table.push_back({"json", "", &as_json, "print the checker's full result as JSON"});
   const std::set<std::string> given = args.parse(table, &file);
   require(given.contains("workload"), "--workload is missing");
   file = find_history(file);

@@ -1,14 +1,14 @@
+// The command `eddy explore`.
+
 #include <fmt/format.h>
 
 #include <cmath>
 #include <iostream>
-#include <stdexcept>
 
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/cli/saved_test.hpp"
+#include "tests/eddy/cli/saved_trial.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/progress_line.hpp"
-#include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
@@ -28,12 +28,11 @@ TestOptions default_options() {
 std::string schedule_command(const ExploredTest& test, const Schedule& schedule) {
   TestOptions defaults = default_options();
   defaults.time_limit_s = test.options.time_limit_s;  // this is the window
-  const auto window_ms = std::lround(1000 * test.options.time_limit_s);
-  return fmt::format("{} explore{} --window {} --long-fault {} --script {} --schedule {}{}",
-                     shell_quote(invocation_name()), changed_options(test.options, defaults),
-                     window_ms, test.long_fault / 1ms,
-                     shell_quote(to_string(test.options, test.script)), to_string(schedule),
-                     format_node_arguments(test.options.node_arguments));
+  return command_line(
+      test.options, "explore", defaults,
+      fmt::format("--window {} --long-fault {} --script {} --schedule {}",
+                  std::lround(1000 * test.options.time_limit_s), test.long_fault / 1ms,
+                  shell_quote(to_string(test.options, test.script)), to_string(schedule)));
 }
 
 /// "1 schedule", "2 schedules"
@@ -41,93 +40,53 @@ std::string pluralize(std::uint64_t number, const std::string& noun) {
   return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
 
-std::string describe(const LevelCounts& level, std::size_t deviations) {
-  return fmt::format(
-      "deviations {}  {} of {} schedules run; {} ended in a known state, {} were inconclusive",
-      deviations, level.run, level.total, level.pruned, level.inconclusive);
-}
-
-void print(const ExploredTest& test, const Exploration& found) {
-  std::cout << "script      " << to_string(test.options, test.script) << '\n';
-  for (std::size_t i = 0; i < found.levels.size(); ++i)
-    std::cout << describe(found.levels[i], i) << '\n';
-  print_notes(option_notes(test.options));
-  print_notes(found.notes);
+/// Returns the last line about an exploration.
+std::string format_conclusion(const Exploration& found) {
   const std::string all = pluralize(found.schedules, "schedule");
-  const std::uint64_t inconclusive = found.inconclusive();
   if (found.failure)
-    std::cout << fmt::format("fails       a schedule with {}, after {}: {}\nagain       {}",
-                             pluralize(found.failure->schedule.size(), "deviation"), all,
-                             found.failure->anomalies,
-                             schedule_command(test, found.failure->schedule))
-              << std::endl;
-  else if (found.interrupted)
-    std::cout << "interrupted " << all << " pass so far\n";
-  else if (found.levels[0].inconclusive > 0)
-    std::cout
-        << "unknown     some type of operation never succeeded, even in the regular schedule\n";
-  else if (!found.is_conclusive())
-    std::cout << fmt::format("unknown     {} of {} were inconclusive\n", inconclusive, all);
-  else if (inconclusive > 0)
-    std::cout << fmt::format("passes      {} of {}; the others were inconclusive\n",
-                             found.schedules - inconclusive, all);
-  else
-    std::cout << "passes      all " << all << '\n';
+    return fmt::format("fails       a schedule with {}, after {}: {}\nagain       {}",
+                       pluralize(found.failure->schedule.size(), "deviation"), all,
+                       found.failure->anomalies,
+                       schedule_command(found.failure->test, found.failure->schedule));
+  if (found.interrupted) return "interrupted " + all + " pass so far";
+  if (found.levels[0].inconclusive > 0)
+    return "unknown     some type of operation never succeeded, even in the regular schedule";
+  if (found.verdict == Verdict::unknown)
+    return fmt::format("unknown     {} of {} were inconclusive", found.inconclusive, all);
+  if (found.inconclusive == 0) return "passes      all " + all;
+  return fmt::format("passes      {} of {}; the others were inconclusive",
+                     found.schedules - found.inconclusive, all);
 }
 
-/// Runs the schedule, prints what happens in it, and saves its files in the store.
-int run_in_store(const ExploredTest& test, const Schedule& schedule,
-                 const std::string& store_root) {
-  Store store(store_root, workload_name(test.options));
-  SavedTest saved(store, store.directory(), schedule_command(test, schedule));
-  RunTrace trace;
-  saved.run(test.options, {.driver = make_driver(test, schedule, trace)});
-  saved.write_results({{"schedule", trace.deviations}});
+/// Prints the deviations of a schedule, then saves and shows its trial. Returns the exit status.
+int show_schedule(const ExploredTest& test, const Schedule& schedule, const std::string& store) {
+  // A separate process, because a node may crash or never return from a handler.
+  const JobResult job = run_job([&] { return run_schedule(test, schedule).deviations; });
   std::cout << "schedule    " << to_string(schedule) << '\n';
-  for (const std::string& sentence : trace.deviations) std::cout << "  - " << sentence << '\n';
-  std::cout << format_summary(saved.trial());
-  saved.show(/*shrinks=*/false);
-  return print_failures(store) ? exit_failure : exit_status_of(saved.trial().results.verdict);
-}
-
-/// Calls run_in_store() in a separate process, because a node may crash or never return from a
-/// handler.
-int show_schedule(const ExploredTest& test, const Schedule& schedule,
-                  const std::string& store_root) {
-  const JobResult shown = run_job([&]() -> Json {
-    try {
-      run_schedule(test, schedule);
-    } catch (const UsageError& error) {  // the run has no such choice points
-      return error.what();
-    }
-    return run_in_store(test, schedule, store_root);
-  });
-  if (shown.value.is_string()) throw UsageError(shown.value.get<std::string>());
-  if (shown.error.empty()) return shown.value;
-  std::cout << "fails       " << shown.error << "\nagain       " << schedule_command(test, schedule)
-            << '\n';
-  return exit_invalid;
+  for (const std::string sentence : job.value) std::cout << "  - " << sentence << '\n';
+  DriverLog log;
+  return run_and_show(test.options, {.store = store,
+                                     .no_shrink = true,
+                                     .command = schedule_command(test, schedule),
+                                     .driver = make_driver(test, schedule, log)});
 }
 
 /// Explores the test, and shows the smallest failure. Returns the exit status.
-int run_exploration(const ExploredTest& test, ExploreOptions options,
-                    const std::string& store_root) {
+int run_exploration(const ExploredTest& test, ExploreOptions options, const std::string& store) {
   ProgressLine progress;
-  const auto show_progress = [&](const Exploration& now) {
-    progress.show(fmt::format("{}: {}", workload_name(test.options),
-                              describe(now.levels.back(), now.levels.size() - 1)));
-  };
-  const Exploration found = explore(test, options, show_progress);
+  options.on_progress = progress.callback();
+  const Exploration found = explore(test, options);
   progress.clear();
-  print(test, found);
-  if (found.interrupted) return exit_interrupted;
-  if (!found.failure) return found.is_conclusive() ? exit_valid : exit_unknown;
-  options.max_events = 20'000'000;  // for each attempt to remove operations
-  const FailingTest smallest =
-      with_fewer_operations({test, *found.failure}, options, show_progress);
-  progress.clear();
-  show_schedule(smallest.test, smallest.failure.schedule, store_root);
-  return exit_invalid;
+  std::cout << "script      " << to_string(test.options, test.script) << '\n';
+  for (const Level& level : found.levels) std::cout << to_string(level) << '\n';
+  print_notes(found.notes);
+  std::cout << format_conclusion(found) << std::endl;
+  if (found.failure) {
+    const FailingSchedule smallest = with_fewer_operations(*found.failure, options);
+    progress.clear();
+    show_schedule(smallest.test, smallest.schedule, store);
+  }
+  return exit_status_of(found);
 }
 
 }  // namespace
@@ -138,23 +97,21 @@ int explore_command(const Arguments& args) {
   ExploreOptions limits = {.processes = processor_count()};
   double window_ms = 5000, long_fault_ms = 1000;
   std::uint64_t operations = 3;
-  std::string script, schedule, store_root = "store";
+  std::string script, schedule, store = "store";
   const std::vector<Flag> shared =
       test_flags(options, {"workload", "bin", "node-count", "concurrency", "topology",
                            "crash-tolerance", "strict", "consistency-models"});
   const std::vector<Flag> own = {
-      {.name = "nemesis",
-       .variable = &options.faults,
-       .help = "faults that schedules may contain, comma-separated",
-       .choices = explorable_faults()},
-      {"seed", &options.seed, "seed for the script and the nodes", 0, 0x1p64},
-      {"operations", &operations, "number of operations to generate", 1, 1000},
-      {"script", &script, "run these operations instead: 'n0 broadcast 1; wait 5000; n1 read'"},
-      {"deviations", &limits.deviations, "maximum number of deviations per schedule"},
-      {"window", &window_ms, "period in which deviations may occur, in ms", 1, 1e6},
-      {"long-fault", &long_fault_ms, "duration of each fault, in ms", 1, 1e6},
-      {"schedule", &schedule, "run and show only this schedule: 12:lost,31:killed, or regular"},
-      store_flag(store_root)};
+      with_choices({"nemesis", "FAULT,...", &options.faults, "faults that schedules may contain"},
+                   explorable_faults()),
+      {"seed", "N", &options.seed, "seed for the script and the nodes", 0, 0x1p64},
+      {"operations", "N", &operations, "number of operations to generate", 1, 1000},
+      {"script", "SCRIPT", &script, "operations to run instead: 'n0 add 1; wait 500; n1 read'"},
+      {"deviations", "N", &limits.deviations, "maximum number of deviations per schedule"},
+      {"window", "MS", &window_ms, "period in which deviations may occur", 1, 1e6},
+      {"long-fault", "MS", &long_fault_ms, "duration of each fault", 1, 1e6},
+      {"schedule", "SCHEDULE", &schedule, "run and show only this: 12:lost,31:killed, or regular"},
+      store_flag(store)};
   const auto given = args.parse(concat({shared, own}));
 
   require(given.contains("workload"), "--workload is missing");
@@ -162,10 +119,9 @@ int explore_command(const Arguments& args) {
           "--script and --operations exclude each other");
   require(options.node_count > 1 || !contains(options.faults, "partition"),
           "--nemesis partition cannot take effect with a single node");
-  check_ineffective_flags(options, given);
   options.time_limit_s = window_ms / 1000;
   options.node_arguments = args.node_args;
-  validate(options);
+  finish_options(options, given);
   const ExploredTest test = {
       options,
       script.empty() ? generate_script(options, operations) : parse_script(options, script),
@@ -176,8 +132,8 @@ int explore_command(const Arguments& args) {
           "the script's last operation would run without faults. Choose a longer --window");
 
   catch_interrupts();
-  if (schedule.empty()) return run_exploration(test, limits, store_root);
-  return show_schedule(test, parse_schedule(schedule), store_root);
+  if (schedule.empty()) return run_exploration(test, limits, store);
+  return show_schedule(test, parse_schedule(schedule), store);
 }
 
 }  // namespace eddy

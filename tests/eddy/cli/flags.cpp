@@ -6,8 +6,6 @@
 #include <sstream>
 #include <type_traits>
 
-#include "tests/eddy/check/text.hpp"
-
 namespace eddy {
 namespace {
 
@@ -72,7 +70,6 @@ void parse(const Flag& flag, const std::string& text, T& value) {
     value =
         parse_word(flag, text) == "durable" ? CrashTolerance::durable : CrashTolerance::survivors;
   } else if constexpr (std::is_same_v<T, Strings>) {
-    require(!text.empty() || flag.min == 0, "must not be empty");
     value.clear();
     for (const std::string& word : split(text, ',')) {
       value.push_back(parse_word(flag, trim(word)));
@@ -128,6 +125,7 @@ std::string Flag::text() const {
 
 void Flag::set(const std::string& text) const {
   try {
+    require(!text.empty() || min == 0, "must not be empty");
     std::visit([&](auto* value) { parse(*this, text, *value); }, variable);
   } catch (const UsageError& error) {
     throw UsageError(fmt::format("--{}: {}", name, error.what()));
@@ -142,18 +140,19 @@ std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>&
     const std::string& word = words[i];
     if (word.size() < 2 || word[0] != '-') {
       require(operand != nullptr, "unexpected argument: " + word);
-      *std::exchange(operand, nullptr) = word;
+      *operand = word;
+      operand = nullptr;
       continue;
     }
     const auto equals = word.find('=');
     const Flag& flag = flag_named(word.substr(0, equals), flags);
     std::string text;
-    if (equals != std::string::npos)
+    if (equals != std::string::npos) {
       text = word.substr(equals + 1);
-    else if (!flag.is_boolean() && ++i == words.size())
-      throw UsageError(word + " needs a value");
-    else if (!flag.is_boolean())
-      text = words[i];
+    } else if (!flag.is_boolean()) {
+      require(i + 1 < words.size(), word + " needs a value");
+      text = words[++i];
+    }
     given.insert(flag.name);
     auto* const* const list = std::get_if<Strings*>(&flag.variable);
     const bool appends = list && !seen_lists.insert(*list).second;
@@ -168,7 +167,7 @@ std::string describe(const std::vector<Flag>& flags) {
   for (const Flag& flag : flags) {
     if (flag.help.empty()) continue;
     text += flag.letter != 0 ? fmt::format("  -{}, --", flag.letter) : "  --";
-    text += flag.name + (flag.is_boolean() ? "" : " VALUE");
+    text += flag.name + (flag.is_boolean() ? "" : ' ' + flag.value_name);
     if (const std::string value = flag.text(); !value.empty() && value != "0")
       text += fmt::format(" (default: {})", value);
     const std::string choices = flag.choices.empty() ? "" : ": " + join(flag.choices, ", ");

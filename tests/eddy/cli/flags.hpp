@@ -3,12 +3,13 @@
 #include <cstdint>
 #include <optional>
 #include <set>
-#include <stdexcept>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "tests/eddy/run/options.hpp"
+
+// Parses and describes command-line options.
 
 namespace eddy {
 
@@ -20,10 +21,11 @@ struct Flag {
                    std::optional<double>*, std::optional<OperationNumbers>*, Latency::Distribution*,
                    Network::Delivery*, std::optional<glomers::CrashTolerance>*>;
 
-  std::string name;  ///< without dashes
+  std::string name;        ///< without dashes
+  std::string value_name;  ///< for --help: the N of `--rate N`
   Variable variable;
   std::string help;
-  double min = 0;  ///< of a number; for a list, 1 forbids an empty one
+  double min = 0;  ///< of a number; for text or a list, 1 forbids an empty value
   double max = 1e9;
   /// The allowed values; if empty, any value is allowed. For an enum, they name its values in
   /// order.
@@ -40,6 +42,12 @@ struct Flag {
   /// Sets the variable. Throws UsageError with a message for the user.
   void set(const std::string& text) const;
 };
+
+/// Returns the flag with these allowed values.
+inline Flag with_choices(Flag flag, const Strings& choices) {
+  flag.choices = choices;
+  return flag;
+}
 
 /// Parses a command line, sets the flags' variables, and returns the names of the flags that were
 /// given. If a flag is repeated, the last value wins, but lists are concatenated. One positional

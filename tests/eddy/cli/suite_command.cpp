@@ -1,3 +1,5 @@
+// The command `eddy suite`, which runs each test of a table as a separate `eddy test`.
+
 #include <fmt/format.h>
 #include <signal.h>
 #include <unistd.h>
@@ -7,18 +9,16 @@
 #include <iostream>
 #include <map>
 #include <sstream>
-#include <stdexcept>
 #include <thread>
 
-#include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cli/suite_programs.hpp"
 #include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/table.hpp"
-#include "tests/eddy/run/trial.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {
@@ -41,32 +41,27 @@ struct SuiteOptions {
   bool json = false;
 };
 
-/// A line of the table: `name title | -w workload options -- node arguments | metric<limit ...`.
-struct SuitePart {
-  std::string name;
-  std::string title;
-  std::string workload;
-  std::string options;
-  Limits limits;
-  fs::path program;  ///< empty if the options contain --bin, or if no program was found
-  Json row;          ///< its results, as write_table() takes them
+/// Whether the part's options contain this flag. The node's arguments do not count.
+bool has_flag(const SuitePart& part, const std::string& flag) {
+  std::istringstream words(part.options);
+  for (std::string word; words >> word && word != "--";)
+    if (word.substr(0, word.find('=')) == flag) return true;
+  return false;
+}
 
-  /// Whether the options contain this flag. The node's arguments do not count.
-  bool has_flag(const std::string& flag) const {
-    std::istringstream words(options);
-    for (std::string word; words >> word && word != "--";)
-      if (word.substr(0, word.find('=')) == flag) return true;
-    return false;
-  }
-  bool can_run() const { return !program.empty() || has_flag("--bin"); }
-  bool uses_our_solution() const { return program.parent_path() == solutions_directory(); }
-  /// The names that select this part, the most specific first: 6b-partition, 6b, 6, the workload.
-  Strings names() const {
-    return {name, name.substr(0, name.find('-')),
-            name.substr(0, name.find_first_not_of("0123456789")), workload};
-  }
-};
+bool uses_our_solution(const SuitePart& part) {
+  return part.program.parent_path() == solutions_directory();
+}
 
+/// Returns the names that select a part, the most specific first: 6b-partition, 6b, 6, the
+/// workload.
+Strings names_of(const SuitePart& part) {
+  const std::string& name = part.name;
+  return {name, name.substr(0, name.find('-')),
+          name.substr(0, name.find_first_not_of("0123456789")), part.workload};
+}
+
+/// Parses `name title | -w workload options -- node arguments | metric<limit ...`.
 SuitePart parse_part(const std::string& line) {
   std::istringstream in(line);
   std::string name, limits, first_option;
@@ -76,26 +71,29 @@ SuitePart parse_part(const std::string& line) {
   part.title = trim(trim(name).substr(part.name.size()));
   part.options = trim(part.options);
   std::istringstream(part.options) >> first_option >> part.workload;
+  const std::string malformed = "expected 'name | -w workload ... | metric<limit': " + line;
+  require(first_option == "-w", malformed);
   std::replace(limits.begin(), limits.end(), '<', ' ');
   std::istringstream words(limits);
-  bool is_well_formed = first_option == "-w";
-  for (Limit limit; words >> limit.first; part.limits.push_back(limit))
-    is_well_formed = is_well_formed && words >> limit.second;
+  for (std::string metric; words >> metric;) {
+    double limit = 0;
+    require(!(words >> limit).fail(), malformed);
+    require(is_metric(metric), fmt::format("there is no metric '{}'", metric));
+    part.limits.push_back({metric, limit});
+  }
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) || c == '_' || c == '-' || c == '.';
   };
   require(!part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
           "a part's name may contain only letters, digits, '_', '-' and '.': " + line);
-  require(is_well_formed, "expected 'name | -w workload ... | metric<limit': " + line);
-  require(!part.has_flag("--seeds"), "a part cannot use --seeds: " + line);
-  make_row(Json::object(), part.limits);  // throws if a metric does not exist
+  require(!has_flag(part, "--seeds"), "a part cannot use --seeds: " + line);
   return part;
 }
 
 /// Returns the program that --program assigns to the part, or else the best match in --bin-dir.
 fs::path program_of(const SuitePart& part, const SuiteOptions& options) {
-  if (part.has_flag("--bin")) return {};
-  for (const std::string& name : part.names()) {
+  if (has_flag(part, "--bin")) return {};
+  for (const std::string& name : names_of(part)) {
     for (const std::string& word : options.programs) {
       if (!word.starts_with(name + '=')) continue;
       fs::path file = word.substr(name.size() + 1);
@@ -109,21 +107,15 @@ fs::path program_of(const SuitePart& part, const SuiteOptions& options) {
   return find_program(options.bin_dir, part.name, part.workload);
 }
 
-/// Chooses the part's program, applies --quick, and marks the part as not run yet.
+/// Chooses the part's program, and applies --quick.
 void prepare_part(const SuiteOptions& options, SuitePart& part) {
   part.program = program_of(part, options);
   const auto end = std::min(part.options.find(" -- "), part.options.size());
   // The node arguments in the built-in table are only for this project's solutions.
-  if (options.table.empty() && !part.uses_our_solution()) part.options.resize(end);
-  if (options.quick && part.has_flag("--nemesis"))
+  if (options.table.empty() && !uses_our_solution(part)) part.options.resize(end);
+  if (options.quick && has_flag(part, "--nemesis"))
     part.options.insert(end, " --nemesis-interval 1");
   if (options.quick) part.options.insert(end, " --time-limit 5");  // the last value wins
-  part.row = {{"name", part.name},       {"title", part.title},
-              {"options", part.options}, {"program", part.program.filename().string()},
-              {"verdict", "not run"},    {"why", ""},
-              {"metrics", Json::array()}};
-  if (!part.can_run())
-    part.row["why"] = fmt::format("found no program; name one with --program {}=FILE", part.name);
 }
 
 std::vector<SuitePart> read_parts(const SuiteOptions& options) {
@@ -133,7 +125,7 @@ std::vector<SuitePart> read_parts(const SuiteOptions& options) {
        split(options.table.empty() ? challenge_parts : read_file(options.table), '\n')) {
     if (trim(line).empty() || line[0] == '#') continue;
     SuitePart part = parse_part(line);
-    const Strings names = part.names();
+    const Strings names = names_of(part);
     all_names.insert(names.begin(), names.end());
     if (!options.only.empty() && std::ranges::find_first_of(names, options.only) == names.end())
       continue;
@@ -152,161 +144,137 @@ std::vector<SuitePart> read_parts(const SuiteOptions& options) {
   return parts;
 }
 
-/// Runs a shell command and waits for it. An interrupt of this process also ends the command.
-void run_command(const std::string& command) {
-  ChildProcess shell([&] { return execl("/bin/sh", "sh", "-c", command.c_str(), nullptr); });
-  while (!shell.has_exited() && !is_interrupted()) std::this_thread::sleep_for(20ms);
-  if (!is_interrupted()) return;
-  shell.send_signal(SIGTERM);
-  shell.terminate(cleanup_period);
-  throw Interrupted();
-}
-
-/// Runs a part and returns the fields of its row that depend on the results.
-Json run_part(const SuitePart& part, const SuiteOptions& options, const fs::path& directory) {
-  const fs::path store = directory / part.name, output = store / "output.txt";
-  fs::create_directories(store);
-  const bool is_maelstrom = !options.maelstrom.empty();
-  std::string command =
-      fmt::format("exec {} test --seed 1 --store {}", shell_quote(executable_path().string()),
-                  shell_quote(store.string()));
-  if (is_maelstrom)  // it writes store/ into its working directory
-    command = fmt::format("cd {} && exec {} test", shell_quote(store.string()),
-                          shell_quote(options.maelstrom));
+/// Returns the shell command that runs a part, and saves its files in the directory `store`.
+std::string command_of(const SuitePart& part, const SuiteOptions& options, const fs::path& store) {
+  std::string command = fmt::format("exec {} test --seed 1 --store {}",
+                                    shell_quote(executable_path()), shell_quote(store));
+  if (!options.maelstrom.empty())  // it writes store/ into its working directory
+    command =
+        fmt::format("cd {} && exec {} test", shell_quote(store), shell_quote(options.maelstrom));
   if (options.simulate) command += " --simulate";
   if (!part.program.empty()) command += " --bin " + shell_quote(part.program);
-  run_command(fmt::format("{} {} >{} 2>&1", command, part.options, shell_quote(output.string())));
-
-  const fs::path latest = store / (is_maelstrom ? "store/latest" : "latest");
-  if (!fs::exists(latest)) throw std::runtime_error(trim(read_file(output)));
-  const fs::path test = fs::canonical(latest);
-  Json results = is_maelstrom ? read_maelstrom_run(test).results : read_results(test);
-  if (is_maelstrom) {
-    write_report(test);
-    results["valid"] = results["maelstrom"]["valid"];
-  }
-  Json row = make_row(results, part.limits);
-  row["notes"] = results.value("notes", Json::array());
-  row["report"] = (fs::relative(test, directory) / "report.html").generic_string();
-  return row;
+  return fmt::format("{} {} >{} 2>&1", command, part.options, shell_quote(store / "output.txt"));
 }
 
-void print_row(const Json& row) {
-  const auto text = [&](const char* field) { return row[field].get<std::string>(); };
-  std::cout << fmt::format("{:15}{:11}{:19} {}\n", text("name"), text("verdict"), text("program"),
-                           format_metrics(row));
-  if (!text("why").empty()) std::cout << fmt::format("{:26}{}\n", "", text("why"));
-  for (const Json& note : row.value("notes", Json::array()))
-    std::cout << fmt::format("{:26}note: {}\n", "", note.get<std::string>());
-  std::cout << std::flush;
+/// Reads the results of a part that has ended, and prints them unless the part will run again.
+void finish_part(SuitePart& part, const SuiteOptions& options, const fs::path& directory) {
+  const bool is_rerun = part.may_rerun, is_maelstrom = !options.maelstrom.empty();
+  const fs::path store = directory / part.name;
+  const fs::path latest = store / (is_maelstrom ? "store/latest" : "latest");
+  try {
+    if (!fs::exists(latest)) throw std::runtime_error(trim(read_file(store / "output.txt")));
+    Json results = is_maelstrom ? read_maelstrom_run(latest).results : read_results(latest);
+    if (is_maelstrom) {
+      write_report(latest);
+      results["valid"] = results["maelstrom"]["valid"];
+    }
+    set_results(results, part);
+    part.report = fs::relative(latest / "report.html", directory);
+  } catch (const std::exception& error) {
+    set_results({{"error", true}, {"why", error.what()}}, part);
+  }
+  if (is_rerun) part.why = "(rerun because the machine was busy) " + part.why;
+  if (!options.json && (is_rerun || !part.may_rerun)) std::cout << format_row(part) << std::flush;
+}
+
+/// Runs the parts in parallel until all have ended, or until an interrupt.
+void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
+                  const fs::path& directory) {
+  std::map<SuitePart*, ChildProcess> running;
+  ProgressLine progress;
+  while (!is_interrupted() && !(waiting.empty() && running.empty())) {
+    const auto ended =
+        std::ranges::find_if(running, [](const auto& it) { return it.second.has_exited(); });
+    if (ended != running.end()) {
+      progress.clear();
+      finish_part(*ended->first, options, directory);
+      running.erase(ended);
+    } else if (!waiting.empty() && (!options.simulate || running.size() < processor_count())) {
+      const fs::path store = directory / waiting[0]->name;
+      fs::create_directories(store);
+      const std::string command = command_of(*waiting[0], options, store);
+      running.try_emplace(waiting[0],
+                          [&] { return execl("/bin/sh", "sh", "-c", command.c_str(), nullptr); });
+      waiting.erase(waiting.begin());
+      // Stagger the starts, when programs use the most CPU time.
+      if (!options.simulate) std::this_thread::sleep_for(500ms);
+    } else {
+      progress.show(fmt::format("parts: {} running, {} waiting", running.size(), waiting.size()));
+      std::this_thread::sleep_for(20ms);
+    }
+  }
+  for (auto& [part, shell] : running) shell.send_signal(SIGTERM);
+  for (auto& [part, shell] : running) shell.terminate(cleanup_period);
 }
 
 /// Whether the part needs the machine to itself. Other parts could make it miss a time limit,
 /// unless its program is one of this project's solutions, which need little CPU time.
 bool must_run_alone(const SuitePart& part, const SuiteOptions& options) {
-  const auto is_time = [](const Limit& limit) { return !limit.first.ends_with("/op"); };
   if (!options.maelstrom.empty()) return true;
-  return !options.simulate && !part.uses_our_solution() &&
-         std::ranges::any_of(part.limits, is_time);
+  return !options.simulate && !uses_our_solution(part) &&
+         std::ranges::any_of(part.limits, &Metric::is_time);
 }
 
-/// Runs the parts, in parallel where possible, and fills in and prints their rows. A part that
-/// missed only a time limit or its availability on a busy machine runs once more, alone.
 void run_parts(std::vector<SuitePart>& parts, const SuiteOptions& options,
                const fs::path& directory) {
-  std::vector<std::vector<SuitePart*>> rounds(1);
+  std::vector<SuitePart*> together, alone;
   for (SuitePart& part : parts) {
-    if (!part.can_run()) {
-      if (!options.json) print_row(part.row);
-    } else if (must_run_alone(part, options)) {
-      rounds.push_back({&part});
+    if (part.program.empty() && !has_flag(part, "--bin")) {
+      part.why = fmt::format("found no program; name one with --program {}=FILE", part.name);
+      if (!options.json) std::cout << format_row(part);
     } else {
-      rounds[0].push_back(&part);
+      (must_run_alone(part, options) ? alone : together).push_back(&part);
     }
   }
-  const std::size_t first_runs = rounds.size();
-  ProgressLine progress;
-  for (std::size_t number = 0; number < rounds.size(); ++number) {
-    const std::vector<SuitePart*> round = rounds[number];
-    const auto run = [&](std::uint64_t job) {
-      // Stagger the starts, when programs use the most CPU time.
-      if (!options.simulate) std::this_thread::sleep_for(job * 500ms);
-      return run_part(*round[job], options, directory);
-    };
-    const auto record = [&](std::uint64_t job, const JobResult& result) {
-      Json row =
-          result.error.empty() ? result.value : Json{{"verdict", "failed"}, {"why", result.error}};
-      if (number >= first_runs) {
-        row["why"] = "(rerun because the machine was busy) " + row.value("why", "");
-      } else if (row.value("may-repeat", false)) {
-        rounds.push_back({round[job]});
-        return true;
-      }
-      round[job]->row.update(row);
-      progress.clear();
-      if (!options.json) print_row(round[job]->row);
-      return true;
-    };
-    const auto show_progress = [&] {
-      std::string names;
-      for (const SuitePart* part : round)
-        if (part->row["verdict"] == "not run") names += " " + part->name;
-      progress.show("running" + names);
-    };
-    const auto workers = options.simulate ? processor_count() : static_cast<unsigned>(round.size());
-    run_jobs(round.size(), workers, run, record, show_progress);
-  }
+  run_together(together, options, directory);
+  for (SuitePart* part : alone) run_together({part}, options, directory);
+  for (SuitePart& part : parts)
+    if (part.may_rerun) run_together({&part}, options, directory);
 }
 
 int run_suite(const SuiteOptions& options) {
+  using enum SuitePart::Status;
   std::vector<SuitePart> parts = read_parts(options);
   Store store(options.store, "suite");
   if (print_failures(store)) return exit_failure;
   catch_interrupts();
-  try {
-    run_parts(parts, options, fs::canonical(store.directory()));
-  } catch (const Interrupted&) {  // the page still shows the parts that have finished
-  }
-  Json rows = Json::array();
-  std::map<std::string, int> count;  // by verdict
-  for (const SuitePart& part : parts) {
-    rows.push_back(part.row);
-    ++count[part.row["verdict"]];
-  }
+  run_parts(parts, options, fs::canonical(store.directory()));
+
   const std::string name =
       options.table.empty() ? "Gossip Glomers" : fs::path(options.table).stem().string();
   const std::string title =
-      fmt::format("{}: {} of {} parts pass", name, count["valid"], parts.size());
+      fmt::format("{}: {} of {} parts pass", name,
+                  std::ranges::count(parts, valid, &SuitePart::status), parts.size());
   std::string subtitle = build_text();
   if (options.simulate) subtitle += ", virtual time";
   if (!options.maelstrom.empty()) subtitle += ", run by the real Maelstrom";
-  const Json table = {{"title", title}, {"subtitle", subtitle}, {"rows", rows}};
-  write_table(store.directory(), table);
-  const std::string page = (store.directory() / "index.html").string();
+  const Json table = write_table(store.directory(), title, subtitle, parts);
+  const std::string page = store.directory() / "index.html";
   std::cout << (options.json ? dump_json(table, 2) : title + "\npage  " + page) << '\n';
+
   if (is_interrupted()) return exit_interrupted;
-  if (count["failed"] > 0) return exit_failure;
-  if (count["invalid"] + count["over limit"] > 0) return exit_invalid;
-  return count["unknown"] + count["not run"] > 0 ? exit_unknown : exit_valid;
+  const SuitePart::Status worst = std::ranges::max_element(parts, {}, &SuitePart::status)->status;
+  if (worst == failed) return exit_failure;
+  return worst >= over_limit ? exit_invalid : worst == valid ? exit_valid : exit_unknown;
 }
 
 }  // namespace
 
 int suite_command(const Arguments& args) {
   SuiteOptions options;
-  const auto given =
-      args.parse({{"bin-dir", &options.bin_dir,
-                   "directory of your programs, with names such as broadcast or unique_ids.py"},
-                  {"program", &options.programs,
-                   "assign programs to parts or challenges: 3c=./gossip,5=./log"},
-                  {"only", &options.only, "run only these parts, comma-separated: 3d,5c"},
-                  {"quick", &options.quick, "send requests for only 5 s in each part"},
-                  {"simulate", &options.simulate, "run the nodes in virtual time"},
-                  {"maelstrom", &options.maelstrom,
-                   "run the tests with the real Maelstrom, given its directory or script"},
-                  {"json", &options.json, "print the table as JSON"},
-                  store_flag(options.store)},
-                 &options.table);
+  const std::vector<Flag> flags = {
+      {"bin-dir", "DIR", &options.bin_dir,
+       "directory of your programs, with names such as broadcast or unique_ids.py"},
+      {"program", "PART=FILE,...", &options.programs,
+       "assign programs to parts or challenges: 3c=./gossip,5=./log"},
+      {"only", "PART,...", &options.only, "run only these parts or challenges: 3,5c"},
+      {"quick", "", &options.quick, "send requests for only 5 s in each part"},
+      {"simulate", "", &options.simulate, "run the nodes in virtual time"},
+      {"maelstrom", "PATH", &options.maelstrom,
+       "run the tests with Maelstrom, given its directory or script"},
+      {"json", "", &options.json, "print the table as JSON"},
+      store_flag(options.store)};
+  const auto given = args.parse(flags, &options.table);
   if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();
   for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
     require(path.empty() || path == solutions_directory() || fs::exists(path),

@@ -3,10 +3,12 @@
 #include <filesystem>
 #include <string>
 
+// Finds the program for each part of a suite among the user's files.
+
 namespace eddy {
 
-/// Returns the absolute path of the executable in `directory` whose name best matches a part of a
-/// suite, or an empty path. Recognizes names such as `grow-only-counter`, `kafka_log.py`,
+/// Returns the absolute path of the executable in `directory` whose name best matches the part,
+/// or an empty path. Recognizes names such as `grow-only-counter`, `kafka_log.py`,
 /// `3c-broadcast` and `challenge4`. Prefers a program for exactly this part, then one for the whole
 /// challenge, then one for a later part. Never returns a program for an earlier part.
 std::filesystem::path find_program(const std::filesystem::path& directory, const std::string& part,

@@ -1,3 +1,5 @@
+#include "tests/eddy/report/diagnosis.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,7 +9,6 @@
 
 #include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/services.hpp"
-#include "tests/eddy/report/summary.hpp"
 
 namespace eddy {
 namespace {
@@ -265,9 +266,29 @@ void add_timeouts(const MessageLog& log, Trial& trial) {
                       {{"unanswered", text + '.', {first.index}, {first.node}}, causes_source});
 }
 
+/// If a node died, appends the last message that it received to the error.
+void add_last_message(const MessageLog& log, Results& results) {
+  using enum FailureKind;
+  static const std::vector deaths = {exited, killed, closed_output, broken_invariant,
+                                     endless_computation};
+  if (!results.node_failure || !contains(deaths, *results.node_failure)) return;
+  Explanation& failure = results.explanations.front();
+  const LoggedMessage* last = nullptr;
+  for (const LoggedMessage& message : log.messages())
+    if (message.dest == failure.nodes.front() && !message.received.empty() &&
+        (!last || message.received.back() >= last->received.back()))
+      last = &message;
+  if (!last || last->src == init_client || log.unrecorded_count() > 0) return;
+  results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
+                               abbreviate(last->body));
+  failure.text = results.error;
+  failure.message = static_cast<std::size_t>(last - log.messages().data());
+}
+
 }  // namespace
 
 void add_causes(const MessageLog& log, Trial& trial) {
+  if (!trial.results.error.empty()) return add_last_message(log, trial.results);
   std::vector<Explanation>& explanations = trial.results.explanations;
   const Strings all_nodes = node_ids(trial.options);
   if (nodes_share_nothing(trial)) {
@@ -299,24 +320,6 @@ void add_causes(const MessageLog& log, Trial& trial) {
     if (cause.message)
       explanation.message = static_cast<std::size_t>(cause.message - log.messages().data());
   }
-}
-
-void add_last_message(const MessageLog& log, Results& results) {
-  using enum FailureKind;
-  static const std::vector deaths = {exited, killed, closed_output, broken_invariant,
-                                     endless_computation};
-  if (!results.node_failure || !contains(deaths, *results.node_failure)) return;
-  Explanation& failure = results.explanations.front();
-  const LoggedMessage* last = nullptr;
-  for (const LoggedMessage& message : log.messages())
-    if (message.dest == failure.nodes.front() && !message.received.empty() &&
-        (!last || message.received.back() >= last->received.back()))
-      last = &message;
-  if (!last || last->src == init_client || log.unrecorded_count() > 0) return;
-  results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
-                               abbreviate(last->body));
-  failure.text = results.error;
-  failure.message = static_cast<std::size_t>(last - log.messages().data());
 }
 
 }  // namespace eddy

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <cstdio>
 #include <string>
-#include <utility>
 
 namespace eddy {
 
@@ -17,7 +16,8 @@ class ProgressLine {
 
   /// Must be called before anything else is printed.
   void clear() {
-    if (std::exchange(is_open_, false)) std::fputs("\r\033[K", stderr);
+    if (is_open_) std::fputs("\r\033[K", stderr);
+    is_open_ = false;
   }
 
   /// May be called often: it limits its own rate.
@@ -29,6 +29,11 @@ class ProgressLine {
     shown_ = now;
     std::fprintf(stderr, terminal ? "\r\033[K%s" : "%s\n", text.c_str());
     is_open_ = terminal;
+  }
+
+  /// Returns a function that calls show().
+  auto callback() {
+    return [this](const std::string& text) { show(text); };
   }
 
  private:

@@ -29,38 +29,32 @@ std::string time_stamp() {
 
 Store::Store(const fs::path& root, const std::string& workload)
     : directory_(root / workload / time_stamp()) {
-  std::error_code failed;
-  fs::create_directories(root / workload, failed);
-  if (!failed && !fs::create_directory(directory_, failed) && !failed) {  // two tests in one ms
-    directory_ += fmt::format("-{}", getpid());
-    fs::create_directory(directory_, failed);
-  }
-  exists_ = !failed;
-  // Replace the link atomically: another test may be doing the same.
-  const fs::path link = root / fmt::format("latest.{}", getpid());
-  if (!failed) fs::create_symlink(workload / directory_.filename(), link, failed);
-  if (!failed) fs::rename(link, root / "latest", failed);
-  if (!failed) return;
-  const fs::path missing = exists_ ? root / "latest" : directory_;
-  failures_.push_back(fmt::format("cannot create {}: {}", missing.string(), failed.message()));
-  fs::remove(link, failed);
-}
-
-std::string Store::node_logs() {
-  std::error_code failed;
-  if (exists_) fs::create_directory(directory_ / "node-logs", failed);
-  return exists_ && !failed ? (directory_ / "node-logs").string() : "";
+  is_usable_ = attempt([&] {
+    fs::create_directories(root / workload);
+    if (fs::create_directory(directory_)) return;
+    directory_ += fmt::format("-{}", getpid());  // another trial began in the same millisecond
+    fs::create_directory(directory_);
+  });
+  // Replace the link atomically: another trial may be doing the same.
+  attempt([&] {
+    const fs::path link = root / fmt::format("latest.{}", getpid());
+    fs::create_symlink(workload / directory_.filename(), link);
+    fs::rename(link, root / "latest");
+  });
 }
 
 bool Store::attempt(const std::function<void()>& write) {
-  if (!exists_) return false;
+  if (!is_usable_) return false;
   try {
     write();
     return true;
+  } catch (const fs::filesystem_error& error) {
+    const fs::path& path = error.path2().empty() ? error.path1() : error.path2();
+    failures_.push_back(fmt::format("cannot write {}: {}", path.string(), error.code().message()));
   } catch (const std::runtime_error& error) {
     failures_.push_back(error.what());
-    return false;
   }
+  return false;
 }
 
 bool Store::write(const fs::path& file, const std::string& text) {

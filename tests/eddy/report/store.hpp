@@ -3,23 +3,21 @@
 #include <filesystem>
 #include <functional>
 #include <string>
-#include <vector>
 
 #include "tests/eddy/check/json.hpp"
 
+// Reads and writes the files in which trials are saved.
+
 namespace eddy {
 
-/// The directory of one test: <root>/<workload>/<time>/. The symbolic link <root>/latest points to
-/// it. Write errors are collected rather than thrown, so that the test still reaches its verdict.
+/// The directory of one trial: <root>/<workload>/<time>/. The symbolic link <root>/latest points to
+/// it. Write errors are collected rather than thrown, so that the trial still reaches its verdict.
 class Store {
  public:
   /// Creates the directory.
   Store(const std::filesystem::path& root, const std::string& workload);
 
   const std::filesystem::path& directory() const { return directory_; }
-
-  /// Creates the directory node-logs/ and returns its path, or "" on failure.
-  std::string node_logs();
 
   /// Calls `write`, which writes a file in the directory and may throw std::runtime_error. Returns
   /// whether it succeeded.
@@ -31,7 +29,7 @@ class Store {
 
  private:
   std::filesystem::path directory_;
-  bool exists_ = false;
+  bool is_usable_ = true;  ///< false if the directory could not be created
   Strings failures_;
 };
 

@@ -6,7 +6,6 @@
 #include <ctime>
 #include <map>
 #include <set>
-#include <stdexcept>
 
 #include "tests/eddy/check/results.hpp"
 #include "tests/eddy/report/report.hpp"
@@ -15,7 +14,13 @@
 namespace eddy {
 namespace {
 
-/// Returns the location of a metric in results.json.
+const char* name_of(SuitePart::Status status) {
+  constexpr const char* names[] = {"valid",      "unknown", "not run",
+                                   "over limit", "invalid", "failed"};
+  return names[static_cast<int>(status)];
+}
+
+/// Returns the location of a metric in results.json, or an empty one if there is no such metric.
 Json::json_pointer path_of(const std::string& metric) {
   static const std::map<std::string, std::string> paths = {
       {"msgs/op", "/net/servers/msgs-per-op"},
@@ -28,13 +33,19 @@ Json::json_pointer path_of(const std::string& metric) {
     if (const std::string end = "-" + quantile + "-ms"; metric.ends_with(end))
       return Json::json_pointer("/latencies") / metric.substr(0, metric.size() - end.size()) /
              quantile;
-  throw UsageError(fmt::format("there is no metric '{}'", metric));
+  return Json::json_pointer();
 }
 
-std::string format_metric(const Json& number) {
-  if (!number.is_number()) return "missing";
-  if (number < 100) return fmt::format("{:.3g}", number.get<double>());
-  return fmt::format("{:.0f}", number.get<double>());
+std::string format_figure(std::optional<double> figure) {
+  if (!figure) return "missing";
+  return *figure < 100 ? fmt::format("{:.3g}", *figure) : fmt::format("{:.0f}", *figure);
+}
+
+/// Returns "msgs/op 1.08 (< 30)".
+std::string format_metric(const Metric& metric) {
+  const std::string text = metric.name + ' ' + format_figure(metric.value);
+  if (!metric.limit) return text;
+  return text + (metric.meets_limit() ? " (< " : " (NOT < ") + format_figure(metric.limit) + ')';
 }
 
 /// Whether the test is invalid only because too few operations succeeded.
@@ -46,57 +57,75 @@ bool only_unavailable(const Json& results) {
   return parts == std::set<Json>{availability_check};
 }
 
-}  // namespace
-
-Json make_row(const Json& results, const Limits& limits) {
-  const Json valid = results.value("valid", Json());
-  std::string verdict = valid == true ? "valid" : valid == false ? "invalid" : "unknown";
-  if (results.contains("error")) verdict = "failed";
+/// Returns a row in the format that table.html reads.
+Json row_of(const SuitePart& part) {
   Json metrics = Json::array();
-  bool exceeds_count = false;  // of messages or bytes, which never earns a second run
-  const auto add = [&](const std::string& name, const Json& limit) {
-    const Json value = results.value(path_of(name), Json());
-    const bool kept = limit.is_null() || (value.is_number() && value < limit);
-    if (!kept && valid == true) verdict = "over limit";
-    exceeds_count |= !kept && name.ends_with("/op");
-    metrics.push_back({{"name", name}, {"value", value}, {"limit", limit}, {"kept", kept}});
-  };
-  if (verdict != "failed")
-    for (const auto& [name, limit] : limits) add(name, limit);
-  for (const char* name : {"msgs/op", "bytes/op", "lag-s"})
-    if (results.contains(path_of(name)) && std::ranges::count(limits, name, &Limit::first) == 0)
-      add(name, nullptr);
-
-  const bool was_busy = results.value("/lateness/matters"_json_pointer, false);
-  const bool was_only_slow =
-      !exceeds_count && (verdict == "over limit" || only_unavailable(results));
-  std::string why = results.value("why", "");
-  if (was_busy && verdict == "over limit") {
-    verdict = "unknown";
-    why = "the machine was busy, so these metrics say nothing about the node";
-  }
-  return {{"verdict", verdict},
-          {"why", why},
+  for (const Metric& metric : part.metrics)
+    metrics.push_back({{"name", metric.name},
+                       {"value", metric.value ? Json(*metric.value) : Json()},
+                       {"limit", metric.limit ? Json(*metric.limit) : Json()},
+                       {"kept", metric.meets_limit()}});
+  return {{"name", part.name},
+          {"title", part.title},
+          {"options", part.options},
+          {"program", part.program.filename().string()},
+          {"verdict", name_of(part.status)},
+          {"why", escape_controls(part.why)},
           {"metrics", metrics},
-          {"may-repeat", was_busy && was_only_slow}};
+          {"notes", part.notes},
+          {"report", part.report}};
 }
 
-std::string format_metrics(const Json& row) {
-  std::string text;
-  for (const Json& metric : row["metrics"]) {
-    if (!text.empty()) text += ", ";
-    text += fmt::format("{} {}", metric["name"].get<std::string>(), format_metric(metric["value"]));
-    if (metric["limit"].is_null()) continue;
-    const char* const relation = metric["kept"] == true ? "<" : "NOT <";
-    text += fmt::format(" ({} {})", relation, format_metric(metric["limit"]));
+}  // namespace
+
+bool is_metric(const std::string& name) {
+  return !path_of(name).empty();
+}
+
+void set_results(const Json& results, SuitePart& part) {
+  using enum SuitePart::Status;
+  const Json verdict = results.value("valid", Json());
+  part.status = verdict == true ? valid : verdict == false ? invalid : unknown;
+  if (results.contains("error")) part.status = failed;
+  part.why = results.value("why", "");
+  part.notes = results.value("notes", Strings());
+
+  part.metrics = part.status == failed ? std::vector<Metric>() : part.limits;
+  for (const std::string name : {"msgs/op", "bytes/op", "lag-s"})
+    if (results.contains(path_of(name)) &&
+        std::ranges::count(part.limits, name, &Metric::name) == 0)
+      part.metrics.push_back({name});
+  bool exceeds_count = false;  // of messages or bytes, which never earns a rerun
+  for (Metric& metric : part.metrics) {
+    const Json value = results.value(path_of(metric.name), Json());
+    if (value.is_number()) metric.value = value.get<double>();
+    if (!metric.meets_limit() && part.status == valid) part.status = over_limit;
+    exceeds_count |= !metric.meets_limit() && !metric.is_time();
   }
+
+  const bool was_busy = results.value("was-busy", false);
+  part.may_rerun =
+      was_busy && !exceeds_count && (part.status == over_limit || only_unavailable(results));
+  if (was_busy && part.status == over_limit) {
+    part.status = unknown;
+    part.why = "the machine was busy, so these metrics say nothing about the node";
+  }
+}
+
+std::string format_row(const SuitePart& part) {
+  Strings metrics;
+  for (const Metric& metric : part.metrics) metrics.push_back(format_metric(metric));
+  std::string text = fmt::format("{:15}{:11}{:19} {}\n", part.name, name_of(part.status),
+                                 part.program.filename().string(), join(metrics, ", "));
+  if (!part.why.empty()) text += fmt::format("{:26}{}\n", "", part.why);
+  for (const std::string& note : part.notes) text += fmt::format("{:26}note: {}\n", "", note);
   return text;
 }
 
-void write_table(const std::filesystem::path& directory, Json table) {
-  table["time"] = std::time(nullptr);
-  for (Json& row : table["rows"])
-    row["why"] = escape_controls(row.value("why", ""));  // it may quote a node
+Json write_table(const std::filesystem::path& directory, const std::string& title,
+                 const std::string& subtitle, const std::vector<SuitePart>& parts) {
+  Json table = {{"title", title}, {"subtitle", subtitle}, {"time", std::time(nullptr)}};
+  for (const SuitePart& part : parts) table["rows"].push_back(row_of(part));
   std::string data = dump_json(table);
   // Escape '<' so that the data cannot close the script element.
   for (std::size_t at = 0; (at = data.find('<', at)) != std::string::npos;)
@@ -105,6 +134,7 @@ void write_table(const std::filesystem::path& directory, Json table) {
   std::string page(table_page);
   page.replace(page.find(marker), marker.size(), data);
   write_file(directory / "index.html", page);
+  return table;
 }
 
 }  // namespace eddy

@@ -1,30 +1,57 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "tests/eddy/check/json.hpp"
 
+// The table of a suite's results, for the terminal and as a page.
+
 namespace eddy {
 
-/// The name of a metric and its exclusive upper bound. The metrics are `msgs/op`, `bytes/op`,
-/// `median-ms` and `max-ms` (stable latency), `lag-s`, and latencies such as `send-p99-ms`.
-using Limit = std::pair<std::string, double>;
-using Limits = std::vector<Limit>;
+struct Metric {
+  /// `msgs/op`, `bytes/op`, `median-ms` or `max-ms` (stable latency), `lag-s`, or a latency such as
+  /// `send-p99-ms`.
+  std::string name;
+  std::optional<double> limit = {};  ///< exclusive
+  std::optional<double> value = {};
 
-/// Returns a test's row: {"verdict", "why", "metrics": [{"name", "value", "limit", "kept"}],
-/// "may-repeat"}. A valid test that exceeds a limit is "over limit", or "unknown" if the machine
-/// was busy. `may-repeat` is true if the machine was busy and the test missed only time limits or
-/// its availability. Throws UsageError for an unknown metric.
-Json make_row(const Json& results, const Limits& limits = {});
+  bool is_time() const { return !name.ends_with("/op"); }
+  bool meets_limit() const { return !limit || (value && *value < *limit); }
+};
 
-/// Formats a row's metrics: "msgs/op 1.08 (< 30), lag-s 0.1".
-std::string format_metrics(const Json& row);
+bool is_metric(const std::string& name);
 
-/// Writes index.html, a page that shows {"title", "subtitle", "rows"}. Besides the fields of
-/// make_row(), a row has `name`, `title`, `options`, and optionally `program` and a link `report`.
-void write_table(const std::filesystem::path& directory, Json table);
+/// A row of the table: one test of a suite, and its results.
+struct SuitePart {
+  /// From best to worst. `failed` means that an error ended the trial.
+  enum class Status { valid, unknown, not_run, over_limit, invalid, failed };
+
+  std::string name;
+  std::string title;
+  std::string workload;
+  std::string options;            ///< of `eddy test`
+  std::filesystem::path program;  ///< empty if the options contain --bin, or if none was found
+  std::vector<Metric> limits;
+
+  Status status = Status::not_run;
+  std::string why;
+  std::vector<Metric> metrics;
+  Strings notes;
+  std::string report;      ///< a link, relative to the page
+  bool may_rerun = false;  ///< on a busy machine, it missed only time limits or its availability
+};
+
+/// Fills in the part's results from its results.json.
+void set_results(const Json& results, SuitePart& part);
+
+/// Returns the part's lines for the terminal.
+std::string format_row(const SuitePart& part);
+
+/// Writes index.html, and returns the data that it shows.
+Json write_table(const std::filesystem::path& directory, const std::string& title,
+                 const std::string& subtitle, const std::vector<SuitePart>& parts);
 
 }  // namespace eddy

@@ -1,3 +1,5 @@
+#include "tests/eddy/report/timeline.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,7 +8,6 @@
 #include <tuple>
 
 #include "tests/eddy/cluster/services.hpp"
-#include "tests/eddy/report/summary.hpp"
 
 namespace eddy {
 namespace {

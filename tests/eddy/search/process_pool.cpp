@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <iostream>
 #include <memory>
@@ -15,50 +15,13 @@
 #include <utility>
 #include <vector>
 
-#include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/workloads/usage_error.hpp"
 
 namespace eddy {
 namespace {
 
 constexpr int interrupted_status = 130;
-
-/// A copy of this process that runs the jobs `next`, `next + step`, ... It writes a line for each
-/// result: [value, error, whether standard output has failed].
-struct WorkerProcess {
-  std::unique_ptr<ChildProcess> process;
-  int results_fd;
-  std::uint64_t next;
-  std::string unread = {};
-};
-
-void write_line(int fd, const std::string& line) {
-  const std::string text = line + '\n';
-  for (std::size_t written = 0; written < text.size();) {
-    const ssize_t n = write(fd, text.data() + written, text.size() - written);
-    if (n < 0 && errno != EINTR) _exit(1);
-    if (n > 0) written += static_cast<std::size_t>(n);
-  }
-}
-
-/// Returns the exit status of the worker.
-int work(const Job& job, std::uint64_t first, std::uint64_t count, std::uint64_t step,
-         int results_fd) {
-  catch_interrupts();  // so that a job cleans up after SIGTERM
-  for (std::uint64_t number = first; number < count; number += step) {
-    JobResult result;
-    try {
-      result.value = job(number);
-    } catch (const Interrupted&) {
-      return interrupted_status;
-    } catch (const std::exception& error) {
-      result.error = error.what();
-    }
-    write_line(results_fd,
-               dump_json(Json::array({result.value, result.error, std::cout.flush().bad()})));
-  }
-  return 0;
-}
 
 std::string describe_exit(int status) {
   if (WIFEXITED(status))
@@ -69,85 +32,117 @@ std::string describe_exit(int status) {
 
 class Pool {
  public:
-  Pool(std::uint64_t count, unsigned workers, const Job& job, const OnResult& on_result)
-      : count_(count), step_(std::max(1U, workers)), job_(job), on_result_(on_result) {}
+  Pool(std::uint64_t count, std::uint64_t processes, const Job& job, const OnResult& on_result)
+      : count_(count), step_(processes), job_(job), on_result_(on_result) {}
   ~Pool() {
-    for (const WorkerProcess& worker : workers_) {
-      worker.process->send_signal(SIGTERM);
-      close(worker.results_fd);
+    for (const Process& process : processes_) {
+      process.child->send_signal(SIGTERM);
+      close(process.results_fd);
     }
-    for (const WorkerProcess& worker : workers_) worker.process->terminate(cleanup_period);
+    for (const Process& process : processes_) process.child->terminate(cleanup_period);
   }
   Pool(const Pool&) = delete;
   Pool& operator=(const Pool&) = delete;
 
   void run(const std::function<void()>& on_wait) {
-    for (std::uint64_t first = 0; first < std::min(step_, count_); ++first) start(first);
-    while (!workers_.empty()) {
+    for (std::uint64_t first = 0; first < step_; ++first) start(first);
+    while (!processes_.empty()) {
       std::vector<pollfd> fds;
-      for (const WorkerProcess& worker : workers_) fds.push_back({worker.results_fd, POLLIN, 0});
+      for (const Process& process : processes_) fds.push_back({process.results_fd, POLLIN, 0});
       on_wait();
       const bool has_results = poll(fds.data(), fds.size(), 1000) > 0;
-      if (is_interrupted() && !std::exchange(interrupted_, true))
-        for (const WorkerProcess& worker : workers_) worker.process->send_signal(SIGTERM);
+      if (is_interrupted() && !interrupted_) {
+        interrupted_ = true;
+        for (const Process& process : processes_) process.child->send_signal(SIGTERM);
+      }
       for (std::size_t i = fds.size(); has_results && i-- > 0;)
         if (fds[i].revents != 0 && !read_results(i)) return;
     }
-    if (interrupted_ && results_ < count_) throw Interrupted();
+    if (interrupted_ && result_count_ < count_) throw Interrupted();
   }
 
  private:
+  /// A copy of eddy that runs the jobs `next`, `next + step_`, ...
+  struct Process {
+    std::unique_ptr<ChildProcess> child;
+    int results_fd;
+    std::uint64_t next;
+    std::string unread = {};
+  };
+
   void start(std::uint64_t first) {
     if (first >= count_) return;
     const Pipe results = make_pipe();
-    auto process = std::make_unique<ChildProcess>(
-        [&] { return work(job_, first, count_, step_, results.write_end); });
+    auto child = std::make_unique<ChildProcess>([&] { return work(first, results.write_end); });
     close(results.write_end);
-    workers_.push_back({std::move(process), results.read_end, first});
+    processes_.push_back({std::move(child), results.read_end, first});
   }
 
-  /// Returns whether to continue.
+  /// The main function of a Process. Writes a line of JSON for each job.
+  int work(std::uint64_t first, int results_fd) const {
+    catch_interrupts();  // so that a job cleans up after SIGTERM
+    for (std::uint64_t number = first; number < count_; number += step_) {
+      Json line;
+      try {
+        line["value"] = job_(number);
+      } catch (const Interrupted&) {
+        return interrupted_status;
+      } catch (const UsageError& error) {
+        line["usage_error"] = error.what();
+      } catch (const std::system_error& error) {
+        line["system_error"] = error.what();
+      } catch (const std::exception& error) {
+        line["error"] = error.what();
+      }
+      line["cannot_print"] = std::cout.flush().bad();
+      if (dprintf(results_fd, "%s\n", dump_json(line).c_str()) < 0) return 1;
+    }
+    return 0;
+  }
+
+  /// Handles what a process has written. Returns whether to continue.
   bool read_results(std::size_t i) {
-    WorkerProcess& worker = workers_[i];
-    if (!read_available(worker.results_fd, worker.unread)) return end_worker(i);
-    for (const std::string& text : take_lines(worker.unread)) {
-      const Json line = parse_json(text);
-      const std::uint64_t number = worker.next;
-      worker.next += step_;
-      ++results_;
-      if (const bool output_failed = line[2]; output_failed) std::cout.setstate(std::ios::badbit);
-      if (!on_result_(number, {line[0], line[1]})) return false;
+    Process& process = processes_[i];
+    if (!read_available(process.results_fd, process.unread)) return end_process(i);
+    for (const std::string& text : take_lines(process.unread)) {
+      Json line = parse_json(text);
+      if (line["cannot_print"] == true) std::cout.setstate(std::ios::badbit);
+      if (line.contains("usage_error")) throw UsageError(line.value("usage_error", ""));
+      if (line.contains("system_error")) throw std::runtime_error(line.value("system_error", ""));
+      ++result_count_;
+      if (!on_result_(process.next, {line["value"], line.value("error", "")})) return false;
+      process.next += step_;
     }
     return true;
   }
 
-  /// If a job killed the worker, starts a new worker that continues with the next job.
-  bool end_worker(std::size_t i) {
-    const WorkerProcess worker = std::move(workers_[i]);
-    workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
-    close(worker.results_fd);
-    const int status = worker.process->terminate(cleanup_period);
+  /// If a job killed the process, starts another for the next job. Returns whether to continue.
+  bool end_process(std::size_t i) {
+    const Process process = std::move(processes_[i]);
+    processes_.erase(processes_.begin() + static_cast<std::ptrdiff_t>(i));
+    close(process.results_fd);
+    const int status = process.child->terminate(cleanup_period);
     if (WIFEXITED(status) && WEXITSTATUS(status) == interrupted_status) interrupted_ = true;
-    if (interrupted_ || worker.next >= count_) return true;
-    start(worker.next + step_);
-    ++results_;
-    return on_result_(worker.next, {nullptr, describe_exit(status)});
+    if (interrupted_ || process.next >= count_) return true;
+    start(process.next + step_);
+    ++result_count_;
+    return on_result_(process.next, {nullptr, describe_exit(status)});
   }
 
   std::uint64_t count_;
-  std::uint64_t step_;
+  std::uint64_t step_;  ///< the number of processes
   const Job& job_;
   const OnResult& on_result_;
-  std::vector<WorkerProcess> workers_;
-  std::uint64_t results_ = 0;  ///< so far
+  std::vector<Process> processes_;
+  std::uint64_t result_count_ = 0;
   bool interrupted_ = false;
 };
 
 }  // namespace
 
-void run_jobs(std::uint64_t count, unsigned workers, const Job& job, const OnResult& on_result,
-              const std::function<void()>& on_wait) {
-  Pool(count, workers, job, on_result).run(on_wait);
+void run_jobs(std::uint64_t count, std::uint64_t processes, const Job& job,
+              const OnResult& on_result, const std::function<void()>& on_wait) {
+  Pool(count, processes, job, on_result).run(on_wait);
 }
 
 JobResult run_job(const std::function<Json()>& job) {

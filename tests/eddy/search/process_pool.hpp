@@ -6,6 +6,8 @@
 
 #include "tests/eddy/check/json.hpp"
 
+// Runs jobs in a pool of forked processes, which isolates eddy from the nodes that it loads.
+
 namespace eddy {
 
 /// The value that a job returned, or why it returned none.
@@ -17,11 +19,14 @@ struct JobResult {
 using Job = std::function<Json(std::uint64_t number)>;
 using OnResult = std::function<bool(std::uint64_t number, const JobResult& result)>;
 
-/// Runs the jobs 0 to count - 1 in forked processes. If a node crashes, exits or hangs in a job,
-/// that job's result is an error. Calls `on_result` for each job, in any order, until it returns
-/// false, and calls `on_wait` at least once per second. Throws Interrupted; see catch_interrupts().
+/// Runs the jobs 0 to count - 1. Calls `on_result` for each, in any order, until it returns false,
+/// and `on_wait` at least once per second. If a node crashes, exits, hangs or throws in a job, that
+/// job's result is an error.
+///
+/// A UsageError or std::system_error in a job is not the node's fault, so it ends all jobs and is
+/// thrown here, the latter as std::runtime_error. Also throws Interrupted; see catch_interrupts().
 void run_jobs(
-    std::uint64_t count, unsigned workers, const Job& job, const OnResult& on_result,
+    std::uint64_t count, std::uint64_t processes, const Job& job, const OnResult& on_result,
     const std::function<void()>& on_wait = [] {});
 
 /// Runs one job in a copy of this process.

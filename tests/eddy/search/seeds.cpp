@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <utility>
 
 #include "tests/eddy/check/explanations.hpp"
 #include "tests/eddy/check/faults.hpp"
@@ -14,93 +13,82 @@
 
 namespace eddy {
 
-/// What a worker process reports about one seed.
-struct SeedRun {
-  enum class Outcome : std::uint8_t { passed, inconclusive, failed };
-
-  Outcome outcome = Outcome::failed;
-  std::string cause = {};  ///< of the failure
-  Strings notes = {};
-  std::map<std::string, std::string> strict_only = {};
-  Coverage coverage = {};
-};
-
+// The pool's processes send their results as JSON.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Coverage, load_s, operations, ok_operations, messages,
                                    node_counts, faults)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedRun, outcome, cause, notes, strict_only, coverage)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedResults, notes, passed, inconclusive, failed, coverage,
+                                   strict_only)
 
 namespace {
 
-SeedRun run_seed(const TestOptions& test, const OnSeedProgress& on_progress) {
-  using enum SeedRun::Outcome;
+/// Returns the results of this one seed.
+SeedResults run_seed(const TestOptions& test, const OnProgress& on_progress) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
+  const std::string prefix = fmt::format("seed {}: ", test.seed);
   Hooks hooks;
   if (is_traced(test))  // in modules, measuring progress would slow down the search
     hooks.on_progress = [&](const std::string& line) {
-      if (std::chrono::steady_clock::now() < slow_after) return;
-      SeedResults progress;
-      progress.slow_test = fmt::format("seed {}: {}", test.seed, line);
-      on_progress(progress);
+      if (std::chrono::steady_clock::now() >= slow_after) on_progress(prefix + line);
     };
   const Trial trial = run_trial(test, hooks);
-  const Results& results = trial.results;
-  if (!results.passed())
-    return {results.is_inconclusive() ? inconclusive : failed, failure_summary(results)};
 
-  Coverage coverage = {.load_s = glomers::to_ms(trial.main_phase) / 1000,
-                       .operations = trial.traffic.operations,
-                       .ok_operations = static_cast<std::uint64_t>(sum_of(results.stats).ok),
-                       .messages = trial.traffic.client_messages + trial.traffic.server_messages,
-                       .node_counts = {test.node_count}};
-  for (const FaultSpan& span : effective_faults(trial)) ++coverage.faults[span.kind->name];
-  return {passed, "", trial.node_notes, strict_only_notes(results), coverage};
-}
-
-void add_passed_seed(std::uint64_t seed, SeedRun run, SeedResults& results) {
-  ++results.passed;
-  if (results.notes.empty()) results.notes = run.notes;
-  for (const auto& [kind, note] : run.strict_only)
-    results.strict_only.emplace(kind, fmt::format("seed {}: {}", seed, note));
-
-  Coverage& total = results.coverage;
-  total.load_s += run.coverage.load_s;
-  total.operations += run.coverage.operations;
-  total.ok_operations += run.coverage.ok_operations;
-  total.messages += run.coverage.messages;
-  total.node_counts.merge(run.coverage.node_counts);
-  for (const auto& [fault, count] : run.coverage.faults) total.faults[fault] += count;
-}
-
-SeedResults search_seeds(std::uint64_t first_seed,
-                         const std::function<TestOptions(std::uint64_t seed)>& make_test,
-                         const SeedLimits& limits, const OnSeedProgress& on_progress) {
-  const auto started = std::chrono::steady_clock::now();
-  SeedResults results;
-  const auto job = [&](std::uint64_t i) {
-    return Json(run_seed(make_test(first_seed + i), on_progress));
-  };
-  const auto on_result = [&](std::uint64_t i, const JobResult& result) {
-    const std::uint64_t seed = first_seed + i;
-    const SeedRun run =
-        result.error.empty() ? result.value.get<SeedRun>() : SeedRun{.cause = result.error};
-    if (run.outcome == SeedRun::Outcome::passed)
-      add_passed_seed(seed, run, results);
-    else if (run.outcome == SeedRun::Outcome::inconclusive)
-      results.inconclusive.insert(seed);
-    else
-      results.failed[seed] = run.cause;
-    on_progress(results);
-
-    const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - started;
-    if (limits.time_s > 0 && elapsed.count() >= limits.time_s) return false;
-    return limits.keep_going || results.failed.empty();
-  };
-  try {
-    run_jobs(limits.seeds, limits.processes, job, on_result, [&] { on_progress(results); });
-  } catch (const Interrupted&) {
-    results.interrupted = true;
+  SeedResults seed;
+  if (trial.results.passed()) {
+    seed.passed = 1;
+    seed.notes = trial.node_notes;
+    seed.coverage = {.load_s = glomers::to_ms(trial.main_phase) / 1000,
+                     .operations = trial.traffic.operations,
+                     .ok_operations = sum_of(trial.results.stats).ok,
+                     .messages = trial.traffic.client_messages + trial.traffic.server_messages,
+                     .node_counts = {test.node_count}};
+    for (const FaultSpan& span : effective_faults(trial)) ++seed.coverage.faults[span.kind->name];
+    for (const auto& [kind, note] : strict_only_notes(trial.results))
+      seed.strict_only[kind] = prefix + note;
+  } else if (trial.results.is_inconclusive()) {
+    seed.inconclusive = {test.seed};
+  } else {
+    seed.failed[test.seed] = failure_summary(trial.results);
   }
-  return results;
+  return seed;
+}
+
+void add_seed(SeedResults seed, SeedResults& total) {
+  total.passed += seed.passed;
+  total.inconclusive.merge(seed.inconclusive);
+  total.failed.merge(seed.failed);
+  total.strict_only.merge(seed.strict_only);
+  if (total.notes.empty()) total.notes = seed.notes;
+  total.coverage.load_s += seed.coverage.load_s;
+  total.coverage.operations += seed.coverage.operations;
+  total.coverage.ok_operations += seed.coverage.ok_operations;
+  total.coverage.messages += seed.coverage.messages;
+  total.coverage.node_counts.merge(seed.coverage.node_counts);
+  for (const auto& [fault, count] : seed.coverage.faults) total.coverage.faults[fault] += count;
+}
+
+/// Sets the verdict and completes the notes.
+void conclude(const SeedTests& tests, SeedResults& results) {
+  const bool is_sweep = tests.kind == SearchKind::sweep;
+  for (const std::string& note : option_notes(tests.base)) results.notes.push_back(note);
+  for (const auto& [kind, note] : results.strict_only) results.notes.push_back(note);
+  Strings idle = possible_faults(tests.base);
+  for (const auto& [fault, count] : results.coverage.faults) std::erase(idle, fault);
+  if (is_sweep && results.passed > 0 && !idle.empty())
+    results.notes.push_back(fmt::format(
+        "--nemesis {} did nothing in any seed that passed: no node or message was affected",
+        join(idle, ", ")));
+
+  if (!is_conclusive(tests.kind, results.passed, results.inconclusive.size()))
+    results.verdict = Verdict::unknown;
+  if (is_sweep && results.verdict == Verdict::unknown && results.failed.empty() &&
+      !results.interrupted) {
+    for (const std::uint64_t seed : results.inconclusive)
+      results.failed[seed] =
+          "inconclusive: too few operations succeeded in more than 5% of the seeds. Use more "
+          "clients (--concurrency 20n), shorter faults (--nemesis-interval), or a longer test.";
+    results.inconclusive.clear();
+  }
+  if (!results.failed.empty()) results.verdict = Verdict::invalid;
 }
 
 template <class T>
@@ -109,8 +97,8 @@ T one_of(std::initializer_list<T> values, Random& random) {
 }
 
 /// Each test has only some of the faults, because one fault can hide a bug that another would
-/// expose: a restart repairs a corrupted state (Groce et al., "Swarm Testing", 2012). Few faults
-/// stop nodes, so each of these is drawn more often.
+/// expose: a restart repairs a corrupted state (Groce et al., "Swarm Testing", 2012). Only a few
+/// kinds of fault stop nodes, so they have a fixed, high probability.
 Strings draw_fuzz_faults(const Strings& allowed, Random& random) {
   if (allowed.empty() || random.below(20) == 0) return {};
   const double share = one_of({0.2, 0.3, 0.5, 0.75}, random);
@@ -122,61 +110,53 @@ Strings draw_fuzz_faults(const Strings& allowed, Random& random) {
   return faults;
 }
 
-void draw_fuzz_workload(TestOptions& test, Random& random) {
-  const WorkloadSpec& kind = find_workload(test.workload);
-  if (kind.has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
-  if (kind.has_keys) test.key_count = one_of({1, 3, 10}, random);
-  if (kind.has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
-}
-
 }  // namespace
 
-SeedResults sweep(const TestOptions& test, const SeedLimits& limits,
-                  const OnSeedProgress& on_progress) {
-  const auto with_seed = [copy = test](std::uint64_t seed) mutable {
-    copy.seed = seed;
-    return copy;
+SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
+                         const OnProgress& on_progress) {
+  const auto started = std::chrono::steady_clock::now();
+  SeedResults results;
+  const auto job = [&](std::uint64_t i) {
+    return Json(run_seed(tests.at(tests.base.seed + i), on_progress));
   };
-  SeedResults results = search_seeds(test.seed, with_seed, limits, on_progress);
-  if (!results.failed.empty()) return results;
-
-  Strings idle = possible_faults(test);
-  for (const auto& [fault, count] : results.coverage.faults) std::erase(idle, fault);
-  if (results.passed > 0 && !idle.empty())
-    results.notes.push_back(fmt::format(
-        "--nemesis {} did nothing in any seed that passed: no node or message was affected",
-        join(idle, ", ")));
-
-  const std::uint64_t allowed =
-      results.passed == 0 ? 0 : std::max<std::uint64_t>(1, results.done() / 20);
-  if (results.interrupted || results.inconclusive.size() <= allowed) return results;
-  for (const std::uint64_t seed : std::exchange(results.inconclusive, {}))
-    results.failed[seed] =
-        "inconclusive: too few operations succeeded in more than 5% of the seeds. Use more "
-        "clients (--concurrency 20n), shorter faults (--nemesis-interval), or a longer test.";
+  const auto on_result = [&](std::uint64_t i, const JobResult& result) {
+    if (result.error.empty())
+      add_seed(result.value.get<SeedResults>(), results);
+    else
+      results.failed[tests.base.seed + i] = result.error;
+    const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - started;
+    if (limits.time_s > 0 && elapsed.count() >= limits.time_s) return false;
+    return limits.keep_going || results.failed.empty();
+  };
+  const auto on_wait = [&] {
+    on_progress(fmt::format("{}: {} tests passed, {} failed", tests.base.workload, results.passed,
+                            results.failed.size()));
+  };
+  try {
+    run_jobs(limits.seeds, limits.processes, job, on_result, on_wait);
+  } catch (const Interrupted&) {
+    results.interrupted = true;
+  }
+  conclude(tests, results);
   return results;
-}
-
-SeedResults fuzz(const FuzzOptions& options, const SeedLimits& limits,
-                 const OnSeedProgress& on_progress) {
-  const auto make_test = [&](std::uint64_t seed) { return draw_fuzz_test(options, seed); };
-  return search_seeds(options.base.seed, make_test, limits, on_progress);
 }
 
 Strings default_fuzz_faults() {
   return {"partition", "one-way", "stall", "loss", "duplicate", "reorder", "hold", "slow", "pause"};
 }
 
-TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
-  TestOptions test = options.base;
+TestOptions SeedTests::at(std::uint64_t seed) const {
+  TestOptions test = base;
   test.seed = seed;
+  if (kind != SearchKind::fuzz) return test;
+
   Random random = Random(~test.seed).split();  // unrelated to the numbers that the test draws
   test.simulate = test.strict = test.targeted = true;
   test.faults = draw_fuzz_faults(test.faults, random);
   test.node_count = one_of({2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5}, random);
   if (!faults_with(FaultKind::permanent, test.faults).empty())  // a majority must survive
     test.node_count = std::max(test.node_count, 3);
-  test.node_count = options.node_count.value_or(test.node_count);
+  test.node_count = node_count.value_or(test.node_count);
   test.concurrency = one_of({"2n", "4n", "8n"}, random);
 
   // The nodes' timeouts are unknown, so each test draws its own time scale. Most rates are low,
@@ -196,11 +176,14 @@ TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed) {
 
   // The guarantee under test must not depend on which of the faults were drawn.
   const bool kills = !faults_with(FaultKind::kills, test.faults).empty();
-  test.crash_tolerance = kills ? tested_tolerance(options.base) : std::nullopt;
+  test.crash_tolerance = kills ? tested_tolerance(base) : std::nullopt;
   if (!test.faults.empty()) test.nemesis_interval_s = interval_s;
   if (contains(test.faults, "loss")) test.p_loss = one_of({0.1, 0.3, 0.5}, random);
   if (contains(test.faults, "duplicate")) test.p_duplicate = one_of({0.1, 0.5}, random);
-  draw_fuzz_workload(test, random);
+  const WorkloadSpec& spec = find_workload(test.workload);
+  if (spec.has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
+  if (spec.has_keys) test.key_count = one_of({1, 3, 10}, random);
+  if (spec.has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
   return test;
 }
 

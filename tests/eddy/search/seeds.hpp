@@ -1,23 +1,34 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "tests/eddy/run/options.hpp"
+#include "tests/eddy/search/search.hpp"
 
-// Searches for a failing seed: `eddy test --seeds` repeats one test, and `eddy fuzz` generates a
-// different test for each seed.
+// Searches for a failing seed. A sweep (`eddy test --seeds`) repeats one test, and `eddy fuzz`
+// generates a different test for each seed.
 
 namespace eddy {
+
+/// The tests of a sweep or of fuzzing.
+struct SeedTests {
+  /// Has the first seed. Fuzzing uses its workload and its program, and chooses among its faults.
+  TestOptions base;
+  SearchKind kind = SearchKind::sweep;
+  std::optional<int> node_count = {};  ///< for fuzzing; if not set, each test picks its own
+
+  /// Returns the test for a seed. For fuzzing it has a random cluster, load, latency and faults.
+  TestOptions at(std::uint64_t seed) const;
+};
 
 struct SeedLimits {
   std::uint64_t seeds = 1;
   bool keep_going = false;  ///< continue after a seed fails
-  unsigned processes = 1;
+  std::uint64_t processes = 1;
   double time_s = 0;  ///< stop at the first result after this much real time; 0 means no limit
 };
 
@@ -31,51 +42,23 @@ struct Coverage {
   std::map<std::string, std::uint64_t> faults = {};  ///< how often each fault took effect
 };
 
-struct SeedResults {
+struct SeedResults : Conclusion {
   std::uint64_t passed = 0;
-  std::set<std::uint64_t> inconclusive;         ///< see Results::is_inconclusive()
+  std::set<std::uint64_t> inconclusive;
   std::map<std::uint64_t, std::string> failed;  ///< why each of these seeds failed
-  bool interrupted = false;
   Coverage coverage;
-  Strings notes;  ///< about the nodes, from the first passing seed that has any
   /// For each kind of anomaly that only --strict reports, a note about one passing seed.
   std::map<std::string, std::string> strict_only;
-
-  std::string slow_test;  ///< see OnSeedProgress
-
-  std::uint64_t done() const { return passed + failed.size() + inconclusive.size(); }
 };
 
-/// Called after each seed, and at least once per second. A worker process also calls it, with only
-/// `slow_test` set, to report the progress of a test that has taken more than two seconds.
-using OnSeedProgress = std::function<void(const SeedResults&)>;
-
-/// Runs a simulated test in parallel with consecutive seeds, starting at its own. If no seed fails,
-/// the inconclusive ones count as failed if none passed, or if there are at least two and they
-/// exceed 5% of the seeds.
-SeedResults sweep(const TestOptions& test, const SeedLimits& limits,
-                  const OnSeedProgress& on_progress);
-
-struct FuzzOptions {
-  /// The workload, the program, the first seed, and the faults to choose from.
-  TestOptions base;
-  std::optional<int> node_count = {};  ///< if not set, each test picks its own
-};
-
-/// Runs generated tests in parallel.
-SeedResults fuzz(const FuzzOptions& options, const SeedLimits& limits,
-                 const OnSeedProgress& on_progress);
-
-/// Returns the test that fuzz() runs for a seed, with a random cluster, load, latency and faults.
-TestOptions draw_fuzz_test(const FuzzOptions& options, std::uint64_t seed);
+/// Runs the tests of consecutive seeds in parallel, in virtual time. If a sweep has too many
+/// inconclusive seeds, they count as failed, because the user chose the test and can improve it.
+/// The process that runs a slow test also calls `on_progress`.
+SeedResults search_seeds(
+    const SeedTests& tests, const SeedLimits& limits,
+    const OnProgress& on_progress = [](const std::string&) {});
 
 /// The faults that `eddy fuzz` uses by default. Nodes keep their memory in all of them.
 Strings default_fuzz_faults();
-
-/// Returns whether enough fuzz tests were conclusive. This tolerates more than sweep() does,
-/// because up to 5% of the generated tests are too harsh for any node.
-inline bool is_conclusive(std::uint64_t passed, std::uint64_t inconclusive) {
-  return inconclusive < passed && inconclusive <= 3 + (passed + inconclusive) / 10;
-}
 
 }  // namespace eddy

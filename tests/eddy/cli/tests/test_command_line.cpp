@@ -82,6 +82,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
   }
   CHECK(eddy.run("--help") == 0);
   CHECK(eddy.run("test --help") == 0);
+  CHECK(contains(eddy.output(), "--latency MS\n"));
 }
 
 TEST_CASE("the last value of an option counts, and lists grow") {
@@ -255,9 +256,9 @@ TEST_CASE("a simulated test that fails is shrunk, and the smallest test can be r
 TEST_CASE("many seeds can be run, even if each of them ends the process") {
   CommandLine eddy;
   CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 10") == 0);
-  CHECK(contains(eddy.output(), "10 seeds passed, 0 failed"));
+  CHECK(contains(eddy.output(), "10 passed, 0 inconclusive, 0 failed"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 6 --keep-going -- --bug exit") == 1);
-  CHECK(contains(eddy.output(), "0 seeds passed, 6 failed"));
+  CHECK(contains(eddy.output(), " 0 passed, 0 inconclusive, 6 failed"));
   CHECK(contains(eddy.output(), "seed 6: the node's program ended the process"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --no-shrink -- --bug wrong-echo") == 1);
   CHECK_FALSE(contains(eddy.output(), "smallest"));

@@ -69,10 +69,10 @@ TEST_CASE("fuzz does not count faults without effect as covered") {
 }
 
 TEST_CASE("fuzz tolerates only a few inconclusive tests") {
-  CHECK(is_conclusive(7, 3));
-  CHECK(is_conclusive(900, 100));
-  CHECK_FALSE(is_conclusive(0, 1));
-  CHECK_FALSE(is_conclusive(80, 20));
+  CHECK(is_conclusive(SearchKind::fuzz, 7, 3));
+  CHECK(is_conclusive(SearchKind::fuzz, 900, 100));
+  CHECK_FALSE(is_conclusive(SearchKind::fuzz, 0, 1));
+  CHECK_FALSE(is_conclusive(SearchKind::fuzz, 80, 20));
 }
 
 TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {

@@ -6,10 +6,12 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"
+#include "tests/eddy/report/diagnosis.hpp"
+#include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
-#include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/report/table.hpp"
+#include "tests/eddy/report/timeline.hpp"
 
 namespace fs = std::filesystem;
 using namespace eddy;
@@ -66,6 +68,15 @@ std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faul
   std::vector<std::string> causes;
   for (const Explanation& each : trial.results.explanations) causes.push_back(each.cause);
   return causes;
+}
+
+using PartStatus = SuitePart::Status;
+
+SuitePart part_with(const Json& results, const std::vector<Metric>& limits = {}) {
+  SuitePart part;
+  part.limits = limits;
+  set_results(results, part);
+  return part;
 }
 
 struct RunDirectory {
@@ -209,10 +220,12 @@ TEST_CASE("the failure of a node that died names the last message that it receiv
   log_message(log, {"c1", "n0", {{"type", "send"}}}, 1s);
   log_message(log, {"c2", "n0", {{"type", "poll"}}}, 2s);
   log_message(log, {"n1", "n0", {{"type", "lost"}}}, 3s, false);
-  Results results;
+  Trial trial;
+  Results& results = trial.results;
+  results.error = "n0 exited";
   results.node_failure = FailureKind::exited;
   results.explanations.push_back({{"node failure", "", {}, {"n0"}}, "error"});
-  add_last_message(log, results);
+  add_causes(log, trial);
   CHECK(contains(results.error, R"(received, from c2: {"type":"poll"})"));
 }
 
@@ -259,33 +272,33 @@ TEST_CASE("timeouts that no fault explains are listed first") {
 
 TEST_CASE("a metric beyond its limit means nothing if the machine was busy") {
   const Json wordy = {{"valid", true}, {"net", {{"servers", {{"bytes-per-op", 400}}}}}};
-  CHECK(format_metrics(make_row(wordy)) == "bytes/op 400");
-  CHECK(make_row(wordy, {{"bytes/op", 300}})["verdict"] == "over limit");
+  CHECK(format_row(part_with(wordy)).ends_with(" bytes/op 400\n"));
+  CHECK(part_with(wordy, {{"bytes/op", 300}}).status == PartStatus::over_limit);
   const Json slow = {{"valid", true}, {"net", {{"servers", {{"msgs-per-op", 40}}}}}};
   const auto row_with = [&](const Json& more) {
     Json results = slow;
     results.update(more);
-    return make_row(results, {{"msgs/op", 30}});
+    return part_with(results, {{"msgs/op", 30}});
   };
-  CHECK(row_with(Json::object())["verdict"] == "over limit");
-  const Json busy = row_with({{"lateness", {{"matters", true}}}});
-  CHECK(busy["verdict"] == "unknown");
-  CHECK(busy["may-repeat"] == false);  // it is not a time limit
+  CHECK(row_with(Json::object()).status == PartStatus::over_limit);
+  const SuitePart busy = row_with({{"was-busy", true}});
+  CHECK(busy.status == PartStatus::unknown);
+  CHECK(busy.may_rerun == false);  // it is not a time limit
   Json busy_and_wordy = wordy;
-  busy_and_wordy["lateness"]["matters"] = true;
-  CHECK(make_row(busy_and_wordy, {{"bytes/op", 300}})["may-repeat"] == false);
-  CHECK(busy["why"] == "the machine was busy, so these metrics say nothing about the node");
+  busy_and_wordy["was-busy"] = true;
+  CHECK(part_with(busy_and_wordy, {{"bytes/op", 300}}).may_rerun == false);
+  CHECK(busy.why == "the machine was busy, so these metrics say nothing about the node");
 }
 
 TEST_CASE("an operation's latencies are metrics of a table") {
   const Json results = {{"valid", true}, {"latencies", {{"read-all", {{"p99", 7}}}}}};
-  CHECK(make_row(results, {{"read-all-p99-ms", 8}})["verdict"] == "valid");
-  CHECK(make_row(results, {{"read-all-p99-ms", 6}})["verdict"] == "over limit");
-  CHECK_THROWS_AS(make_row(results, {{"read-all-p98-ms", 8}}), std::invalid_argument);
+  CHECK(part_with(results, {{"read-all-p99-ms", 8}}).status == PartStatus::valid);
+  CHECK(part_with(results, {{"read-all-p99-ms", 6}}).status == PartStatus::over_limit);
+  CHECK_FALSE(is_metric("read-all-p98-ms"));
 }
 
 TEST_CASE("a test without a verdict has a row in a table") {
-  CHECK(make_row({{"valid", false}, {"error", "n0 exited"}})["verdict"] == "failed");
+  CHECK(part_with({{"valid", false}, {"error", "n0 exited"}}).status == PartStatus::failed);
 }
 
 TEST_CASE("a test of the real Maelstrom is judged and reported") {
@@ -323,8 +336,8 @@ TEST_CASE("a test of the real Maelstrom may have an empty history") {
 
 TEST_CASE("text from a node cannot add tags to a table's page") {
   const RunDirectory directory;
-  const Json row = make_row({{"valid", false}, {"why", "<!--<script>"}});
-  write_table(directory.path, {{"title", "Tests"}, {"rows", Json::array({row})}});
+  const SuitePart part = part_with({{"valid", false}, {"why", "<!--<script>"}});
+  write_table(directory.path, "Tests", "", {part});
   const std::string page = read_file(directory.path / "index.html");
   CHECK(contains(page, "\"invalid\""));
   CHECK(!contains(page, "<!--<script>"));

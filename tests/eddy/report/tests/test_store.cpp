@@ -24,7 +24,6 @@ TEST_CASE("a store has a directory for each test, and a link to the latest") {
   for (int i = 0; i < 2; ++i) {
     Store store(directory.path, "echo");
     store.write(store.directory() / "run", std::to_string(i));
-    CHECK(fs::is_directory(store.node_logs()));
   }
   const fs::path latest = directory.path / "latest";
   CHECK(read_file(latest / "run") == "1");
@@ -54,5 +53,5 @@ TEST_CASE("a store reports the files that it cannot write, and goes on") {
   std::ofstream(directory.path / "file") << "no directory";
   Store impossible(directory.path / "file", "echo");
   CHECK(contains(impossible.failures().at(0), "Not a directory"));
-  CHECK(impossible.node_logs().empty());
+  CHECK(!impossible.attempt([] {}));
 }

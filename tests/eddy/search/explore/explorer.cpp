@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <numeric>
-#include <span>
-#include <stdexcept>
 #include <utility>
 
 #include "tests/eddy/cluster/os.hpp"
@@ -12,9 +10,9 @@
 
 namespace eddy {
 
-// Runs are sent from one process to another.
+// The pool's processes send their results as JSON.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ChoicePoint, number, state, offered)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredRun, end, anomalies, notes, events, choice_points)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredTrial, end, anomalies, notes, events, choice_points)
 
 namespace {
 
@@ -22,13 +20,13 @@ namespace {
 /// larger batches more of them run in vain; in smaller ones, processes wait for each other.
 constexpr std::size_t batch_size = 512;
 
-/// Runs the schedules in parallel. Throws Interrupted.
-std::vector<JobResult> run_batch(const ExploredTest& test, std::span<const Schedule> schedules,
-                                 const StateHashes& known, unsigned processes) {
-  std::vector<JobResult> results(schedules.size());
+/// Runs the next batch of schedules, from index `first` on, in parallel. Throws Interrupted.
+std::vector<JobResult> run_batch(const ExploredTest& test, const std::vector<Schedule>& schedules,
+                                 std::size_t first, const StateHashes& known, unsigned processes) {
+  std::vector<JobResult> results(std::min(batch_size, schedules.size() - first));
   run_jobs(
-      schedules.size(), processes,
-      [&](std::uint64_t i) { return Json(run_schedule(test, schedules[i], &known)); },
+      results.size(), processes,
+      [&](std::uint64_t i) { return Json(run_schedule(test, schedules[first + i], &known)); },
       [&](std::uint64_t i, const JobResult& result) {
         results[i] = result;
         return true;
@@ -36,87 +34,99 @@ std::vector<JobResult> run_batch(const ExploredTest& test, std::span<const Sched
   return results;
 }
 
-/// Adds the run's states to the known ones, and the schedules that deviate once more to `next`,
-/// unless that is null. Returns false if the run has reached a known state.
-bool expand(const Schedule& schedule, const ExploredRun& run, StateHashes& known,
+/// Adds the trial's states to the known ones, and the schedules that deviate once more to `next`,
+/// unless that is null. Returns false if the trial has reached a known state.
+bool expand(const Schedule& schedule, const ExploredTrial& trial, StateHashes& known,
             std::vector<Schedule>* next) {
-  for (const ChoicePoint& point : run.choice_points) {
-    // If another run of the same batch reached this state first, that run covers what follows.
+  for (const ChoicePoint& point : trial.choice_points) {
+    // If another trial of the same batch reached this state first, that trial covers what follows.
     if (!known.insert(point.state).second) return false;
     if (!next) continue;
     for (const Deviation deviation : point.offered)
       next->emplace_back(schedule).push_back({point.number, deviation});
   }
-  return run.end != ExploredRun::End::pruned;
+  return trial.end != ExploredTrial::End::pruned;
 }
 
-}  // namespace
-
-ExploredRun run_schedule(const ExploredTest& test, const Schedule& schedule,
-                         const StateHashes* known) {
-  ExploredRun run;
-  try {
-    const Trial trial =
-        run_trial(test.options, {.driver = make_driver(test, schedule, run, known)});
-    const Results& results = trial.results;
-    if (schedule.empty()) run.notes = trial.node_notes;
-    if (results.passed())
-      run.end = ExploredRun::End::passed;
-    else if (results.is_inconclusive())
-      run.end = ExploredRun::End::inconclusive;
-    else
-      run.anomalies = join(results.anomalies(), ", ");
-    if (run.end != ExploredRun::End::failed && run.deviations.size() < schedule.size())
-      throw UsageError("--schedule: the run has fewer choice points than " + to_string(schedule));
-  } catch (const Pruned&) {
-    run.end = ExploredRun::End::pruned;
-  }
-  return run;
-}
-
-Exploration explore(const ExploredTest& test, const ExploreOptions& options,
-                    const std::function<void(const Exploration&)>& on_progress) {
-  Exploration found;
+/// Runs one level after another, and records them in `found`. Throws Interrupted.
+void run_levels(const ExploredTest& test, const ExploreOptions& options, Exploration& found) {
+  using enum ExploredTrial::End;
   StateHashes known;
   std::vector<Schedule> next = {{}};
   while (!next.empty()) {
     const std::vector<Schedule> schedules = std::exchange(next, {});
-    LevelCounts& level = found.levels.emplace_back(LevelCounts{schedules.size()});
-    const bool is_last = found.levels.size() > options.deviations;
+    Level& level = found.levels.emplace_back(Level{found.levels.size(), schedules.size()});
+    const bool is_last = level.deviations == options.deviations;
     while (level.run < level.total) {
-      const std::span batch(&schedules[level.run],
-                            std::min<std::size_t>(batch_size, level.total - level.run));
-      std::vector<JobResult> results;
-      try {
-        results = run_batch(test, batch, known, options.processes);
-      } catch (const Interrupted&) {
-        found.interrupted = true;
-        return found;
-      }
-      for (const auto& [value, error] : results) {
+      for (const auto& [value, error] :
+           run_batch(test, schedules, level.run, known, options.processes)) {
         const Schedule& schedule = schedules[level.run++];
-        const ExploredRun run = error.empty() ? value.get<ExploredRun>()
-                                              : ExploredRun{{}, ExploredRun::End::failed, error};
+        const ExploredTrial trial =
+            error.empty() ? value.get<ExploredTrial>() : ExploredTrial{{}, failed, error};
         ++found.schedules;
-        found.events += run.events;
-        if (schedule.empty()) found.notes = run.notes;
-        if (run.end == ExploredRun::End::failed) {
-          found.failure = {schedule, run.anomalies};
-          return found;
+        found.events += trial.events;
+        found.notes.insert(found.notes.end(), trial.notes.begin(), trial.notes.end());
+        if (trial.end == failed) {
+          found.failure = {test, schedule, trial.anomalies};
+          return;
         }
-        level.inconclusive += run.end == ExploredRun::End::inconclusive;
-        level.pruned += !expand(schedule, run, known, is_last ? nullptr : &next);
+        level.inconclusive += trial.end == inconclusive;
+        found.inconclusive += trial.end == inconclusive;
+        level.pruned += !expand(schedule, trial, known, is_last ? nullptr : &next);
       }
-      on_progress(found);
-      if (found.events > options.max_events) return found;
+      options.on_progress(to_string(level));
+      if (found.events > options.max_events) return;
     }
   }
+}
+
+}  // namespace
+
+ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
+                           const StateHashes* known) {
+  using enum ExploredTrial::End;
+  ExploredTrial explored;
+  try {
+    const Trial trial =
+        run_trial(test.options, {.driver = make_driver(test, schedule, explored, known)});
+    const Results& results = trial.results;
+    if (schedule.empty()) explored.notes = trial.node_notes;
+    explored.end = results.passed() ? passed : results.is_inconclusive() ? inconclusive : failed;
+    explored.anomalies = join(results.anomalies(), ", ");
+    if (explored.end != failed && explored.deviations.size() < schedule.size())
+      throw UsageError("--schedule: the test has fewer choice points than " + to_string(schedule));
+  } catch (const Pruned&) {
+    explored.end = pruned;
+  }
+  return explored;
+}
+
+std::string to_string(const Level& level) {
+  return fmt::format(
+      "deviations {}  {} of {} schedules run; {} ended in a known state, {} were inconclusive",
+      level.deviations, level.run, level.total, level.pruned, level.inconclusive);
+}
+
+Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
+  Exploration found;
+  found.notes = option_notes(test.options);
+  try {
+    run_levels(test, options, found);
+  } catch (const Interrupted&) {
+    found.interrupted = true;
+  }
+  const std::uint64_t passed = found.schedules - found.inconclusive;
+  if (found.failure)
+    found.verdict = Verdict::invalid;
+  else if (found.levels[0].inconclusive > 0 ||
+           !is_conclusive(SearchKind::exploration, passed, found.inconclusive))
+    found.verdict = Verdict::unknown;
   return found;
 }
 
-FailingTest with_fewer_operations(FailingTest failing, ExploreOptions options,
-                                  const std::function<void(const Exploration&)>& on_progress) {
-  options.deviations = failing.failure.schedule.size();
+FailingSchedule with_fewer_operations(FailingSchedule failing, ExploreOptions options) {
+  options.deviations = failing.schedule.size();
+  options.max_events = 20'000'000;  // for each attempt
   const ClientScript script = failing.test.script;
   std::vector<std::size_t> all(script.size());
   std::iota(all.begin(), all.end(), std::size_t{0});
@@ -125,9 +135,9 @@ FailingTest with_fewer_operations(FailingTest failing, ExploreOptions options,
     ExploredTest smaller = failing.test;
     smaller.script.clear();
     for (const std::size_t i : kept) smaller.script.push_back(script[i]);
-    const Exploration found = explore(smaller, options, on_progress);
-    const bool fails = found.failure && found.failure->anomalies == failing.failure.anomalies;
-    if (fails) failing = {std::move(smaller), *found.failure};
+    const std::optional<FailingSchedule> failure = explore(smaller, options).failure;
+    const bool fails = failure && failure->anomalies == failing.anomalies;
+    if (fails) failing = *failure;
     return fails;
   });
   return failing;

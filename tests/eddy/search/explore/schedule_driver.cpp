@@ -1,16 +1,14 @@
-// Runs one schedule of an explored test.
+#include "tests/eddy/search/explore/schedule_driver.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
-#include <stdexcept>
 #include <utility>
 
 #include "tests/eddy/cluster/injection.hpp"
 #include "tests/eddy/cluster/services.hpp"
-#include "tests/eddy/search/explore/explorer.hpp"
 
 namespace eddy {
 namespace {
@@ -30,7 +28,7 @@ std::uint64_t hash_combine(std::uint64_t hash, Time time) {
 constexpr std::hash<std::string> hash_of;
 
 /// Hashes the events of each member of the network, in order, and the messages in flight. A
-/// member's state depends only on what happened to it and when, so two runs with the same events
+/// member's state depends only on what happened to it and when, so two trials with the same events
 /// are in the same state.
 class StateHasher {
  public:
@@ -83,9 +81,9 @@ class StateHasher {
 
 class ScheduleDriver : public TrialDriver {
  public:
-  ScheduleDriver(const ExploredTest& test, const Schedule& schedule, RunTrace& trace,
+  ScheduleDriver(const ExploredTest& test, const Schedule& schedule, DriverLog& log,
                  const StateHashes* known)
-      : test_(test), schedule_(schedule), trace_(trace), known_(known) {}
+      : test_(test), schedule_(schedule), log_(log), known_(known) {}
 
   void begin(const TrialContext& context, Workers& workers,
              std::function<void()> on_over) override {
@@ -124,11 +122,11 @@ class ScheduleDriver : public TrialDriver {
   std::optional<Deviation> pass_choice_point(std::vector<Deviation> offered,
                                              const std::string& event, const std::string& node) {
     const std::uint32_t number = next_choice_point_++;
-    const std::size_t made = trace_.deviations.size();
+    const std::size_t made = log_.deviations.size();
     if (made == schedule_.size()) {
       const StateHash now = state();
       if (known_ && !schedule_.empty() && known_->contains(now)) throw Pruned();
-      trace_.choice_points.push_back({number, now, std::move(offered)});
+      log_.choice_points.push_back({number, now, std::move(offered)});
       return std::nullopt;
     }
     const Choice& choice = schedule_[made];
@@ -139,7 +137,7 @@ class ScheduleDriver : public TrialDriver {
       throw UsageError(fmt::format("--schedule: before {}, '{}' is not possible; choose from {}",
                                    event, to_string(choice.deviation), join(names, ", ")));
     }
-    trace_.deviations.push_back(
+    log_.deviations.push_back(
         describe(choice.deviation, event, node, test_.long_fault, sees_timers_));
     return choice.deviation;
   }
@@ -187,7 +185,7 @@ class ScheduleDriver : public TrialDriver {
     const std::string name =
         fmt::format("{}'s {} to {}", message.src, type_of(message.body), receiver);
     const std::string event = fmt::format("{} #{}", name, ++messages_[name]);
-    // c0 is eddy itself, which sends a restarted node its first message.
+    // `init` is never a choice point.
     if (!has_choice_points() || message.src == init_client || stopped_.contains(receiver))
       return Action::deliver;
 
@@ -238,7 +236,9 @@ class ScheduleDriver : public TrialDriver {
     if (!context_) return;
     timer_first_.erase(node);
     after_event(node, true);
-    if (std::exchange(waits_for_timer_, false)) plan_operation(Time(0));
+    if (!waits_for_timer_) return;
+    waits_for_timer_ = false;
+    plan_operation(Time(0));
   }
 
   void expect_timer(const std::string& node) {
@@ -247,7 +247,7 @@ class ScheduleDriver : public TrialDriver {
 
   /// Releases the messages that were waiting for this event.
   void after_event(const std::string& member, bool is_timer) {
-    if (++trace_.events > max_events)
+    if (++log_.events > max_events)
       throw NodeFailure(FailureKind::endless_events, member,
                         "never stops sending messages and setting timers", "", {});
     const std::size_t released = std::erase_if(held_, [&](const Held& held) {
@@ -350,7 +350,7 @@ class ScheduleDriver : public TrialDriver {
 
   bool next_can_begin() const {
     return begun_ < test_.script.size() && begun_ > 0 &&
-           workers_->at(test_.script[begun_].thread).is_idle();
+           workers_->at(test_.script[begun_].worker).is_idle();
   }
 
   void plan_operation() {
@@ -366,7 +366,7 @@ class ScheduleDriver : public TrialDriver {
     context_->loop.at(*next_operation_, [this, number = begun_] {
       next_operation_.reset();
       if (begun_ != number) return plan_operation();  // it has begun early
-      if (!workers_->at(test_.script[begun_].thread).is_idle()) return;
+      if (!workers_->at(test_.script[begun_].worker).is_idle()) return;
       const std::string event = fmt::format("operation {} of the script", begun_ + 1);
       waits_for_timer_ = has_choice_points() && pass_choice_point({Deviation::late}, event, "");
       if (!waits_for_timer_) return begin_operation();
@@ -378,7 +378,7 @@ class ScheduleDriver : public TrialDriver {
     const ScriptedOperation& operation = test_.script[begun_++];
     waits_for_timer_ = false;
     hasher_.add("operations", "begin", context_->loop.now());
-    workers_->at(operation.thread).perform(operation.invocation, [this, number = begun_] {
+    workers_->at(operation.worker).perform(operation.invocation, [this, number = begun_] {
       ++ended_;
       hasher_.add("operations", fmt::format("end {}", number), context_->loop.now());
       if (!waits_for_timer_) plan_operation();
@@ -411,7 +411,7 @@ class ScheduleDriver : public TrialDriver {
 
   const ExploredTest& test_;
   const Schedule& schedule_;
-  RunTrace& trace_;
+  DriverLog& log_;
   const StateHashes* known_;
   /// Whether nodes report their timers. Processes do not, so a wait for their next timer lasts as
   /// long as a fault instead.
@@ -421,7 +421,7 @@ class ScheduleDriver : public TrialDriver {
   Cluster* cluster_ = nullptr;
   Workers* workers_ = nullptr;
   std::function<void()> on_over_;
-  bool closed_ = false;  ///< the window is over
+  bool closed_ = false;  ///< the time limit has passed, so there are no more choice points
 
   std::uint32_t next_choice_point_ = 0;
   StateHasher hasher_;
@@ -442,8 +442,8 @@ class ScheduleDriver : public TrialDriver {
 }  // namespace
 
 std::shared_ptr<TrialDriver> make_driver(const ExploredTest& test, const Schedule& schedule,
-                                         RunTrace& trace, const StateHashes* known) {
-  return std::make_shared<ScheduleDriver>(test, schedule, trace, known);
+                                         DriverLog& log, const StateHashes* known) {
+  return std::make_shared<ScheduleDriver>(test, schedule, log, known);
 }
 
 }  // namespace eddy

@@ -31,15 +31,11 @@ ExploredTest tiny(const std::string& workload, const std::string& script, int no
   return {options, parse_script(options, script)};
 }
 
-Exploration explored(const ExploredTest& test, const ExploreOptions& options) {
-  return explore(test, options, [](const Exploration&) {});
-}
-
 /// Runs all schedules with up to `left` more deviations, without looking at states. Returns whether
 /// all pass.
 bool all_pass(const ExploredTest& test, const Schedule& schedule, int left) {
-  const ExploredRun run = run_schedule(test, schedule);
-  if (run.end == ExploredRun::End::failed) return false;
+  const ExploredTrial run = run_schedule(test, schedule);
+  if (run.end == ExploredTrial::End::failed) return false;
   for (const ChoicePoint& point : run.choice_points) {
     for (const Deviation deviation : point.offered) {
       Schedule longer = schedule;
@@ -57,8 +53,8 @@ std::set<std::string> links_used(const std::string& schedule_text) {
   const Schedule schedule = parse_schedule(schedule_text);
   std::set<std::string> links;
   Hooks hooks;
-  RunTrace trace;
-  hooks.driver = make_driver(test, schedule, trace);
+  DriverLog log;
+  hooks.driver = make_driver(test, schedule, log);
   hooks.on_network_event = [&](const NetworkEvent& event) {
     const auto& [src, dest, body, id] = event.message;
     if (event.kind == NetworkEvent::Kind::received && event.time < 1s && src[0] == 'n' &&
@@ -91,8 +87,8 @@ TEST_CASE("schedules and scripts are written and read") {
 
 TEST_CASE("the result does not depend on the number of processes") {
   const ExploredTest test = tiny("broadcast", "n0 broadcast 1", 2, {"loss", "reorder"});
-  const Exploration one = explored(test, {.processes = 1});
-  const Exploration three = explored(test, {.processes = 3});
+  const Exploration one = explore(test, {.processes = 1});
+  const Exploration three = explore(test, {.processes = 3});
   CHECK(!one.failure);
   CHECK(one.schedules > 10);
   CHECK(one.schedules == three.schedules);
@@ -102,17 +98,16 @@ TEST_CASE("the result does not depend on the number of processes") {
 TEST_CASE("a failing test is reduced to the operations that matter") {
   const ExploredTest test =
       tiny("broadcast", "n0 read; n0 broadcast 1; n1 read", 2, {}, "dropped-value");
-  const Exploration found = explored(test, {.deviations = 1});
+  const Exploration found = explore(test, {.deviations = 1});
   REQUIRE(found.failure);
-  const FailingTest smallest =
-      with_fewer_operations({test, *found.failure}, {}, [](const Exploration&) {});
+  const FailingSchedule smallest = with_fewer_operations(*found.failure, {});
   CHECK(smallest.test.script.size() == 1);
-  CHECK(run_schedule(smallest.test, smallest.failure.schedule).end == ExploredRun::End::failed);
+  CHECK(run_schedule(smallest.test, smallest.schedule).end == ExploredTrial::End::failed);
 }
 
 TEST_CASE("a node that never returns from a handler is found") {
   const Exploration found =
-      explored(tiny("echo", R"(n0 echo "a")", 1, {"loss"}, "endless"), {.deviations = 1});
+      explore(tiny("echo", R"(n0 echo "a")", 1, {"loss"}, "endless"), {.deviations = 1});
   REQUIRE(found.failure);
   CHECK(contains(found.failure->anomalies, "never returned from a handler"));
 }
@@ -122,31 +117,26 @@ TEST_CASE("a history on which the checker gives up fails, as in a sweep") {
   for (int i = 0; i < 20; ++i) script += "n0 generate;";
   ExploredTest test = tiny("unique-ids", script, 1, {}, "mixed-ids");
   test.options.strict = false;
-  const Exploration found = explored(test, {.deviations = 0});
+  const Exploration found = explore(test, {.deviations = 0});
   REQUIRE(found.failure);
   CHECK(found.failure->anomalies == "not-comparable");
 }
 
 TEST_CASE("an exploration in which most schedules are inconclusive does not pass") {
-  Exploration found;
-  found.levels = {{.total = 1}, {.total = 9, .inconclusive = 5}};
-  found.schedules = 10;
-  CHECK(found.is_conclusive());
-  ++found.levels[1].inconclusive;
-  CHECK_FALSE(found.is_conclusive());
+  CHECK(is_conclusive(SearchKind::exploration, 5, 5));
+  CHECK_FALSE(is_conclusive(SearchKind::exploration, 4, 6));
 }
 
 TEST_CASE("a schedule that leaves nothing to judge is inconclusive") {
-  const Exploration killed =
-      explored(tiny("g-counter", "n0 add 1", 2, {"kill"}), {.deviations = 1});
+  const Exploration killed = explore(tiny("g-counter", "n0 add 1", 2, {"kill"}), {.deviations = 1});
   CHECK(!killed.failure);
   CHECK(killed.levels.at(1).inconclusive > 0);
 
   ExploredTest paused = tiny("broadcast", "n0 broadcast 1", 2, {"pause"});
   paused.options.time_limit_s = 10;
-  CHECK(explored(paused, {.deviations = 1}).levels.at(1).inconclusive == 0);
+  CHECK(explore(paused, {.deviations = 1}).levels.at(1).inconclusive == 0);
   paused.long_fault = 8s;  // longer than a client waits
-  CHECK(explored(paused, {.deviations = 1}).levels.at(1).inconclusive > 0);
+  CHECK(explore(paused, {.deviations = 1}).levels.at(1).inconclusive > 0);
 }
 
 TEST_CASE("a deaf node receives nothing from others, and a mute one sends nothing") {
@@ -165,25 +155,25 @@ TEST_CASE("programs in any language are explored") {
   test.options.strict = false;
   test.options.bin = PROGRAMS "/node.py";
   test.options.node_arguments = {"none"};
-  const Exploration passes = explored(test, {.deviations = 1, .processes = 2});
+  const Exploration passes = explore(test, {.deviations = 1, .processes = 2});
   CHECK(!passes.failure);
   CHECK(passes.schedules > 5);
   test.options.node_arguments = {"sends-once"};
-  const Exploration fails = explored(test, {.deviations = 1});
+  const Exploration fails = explore(test, {.deviations = 1});
   REQUIRE(fails.failure);
   CHECK(fails.failure->anomalies == "lost");
 }
 
 TEST_CASE("an exploration ends after so many events") {
   const ExploredTest test = tiny("broadcast", "n0 broadcast 1", 2, {"loss", "reorder"});
-  CHECK(explored(test, {.max_events = 1}).schedules == 1);
+  CHECK(explore(test, {.max_events = 1}).schedules == 1);
 }
 
 TEST_CASE("schedules that are skipped as equivalent would pass", "[.slow]") {
   for (const ExploredTest& test :
        {tiny("broadcast", "n0 broadcast 1; n1 read", 2, {"loss", "slow", "pause"}),
         tiny("g-counter", "n0 add 1; n1 read", 2, {"loss", "kill"})}) {
-    CHECK(!explored(test, {.processes = 2}).failure);
+    CHECK(!explore(test, {.processes = 2}).failure);
     CHECK(all_pass(test, {}, 2));
   }
 }
@@ -200,14 +190,14 @@ TEST_CASE("a script may only have the operations of its workload") {
 
 TEST_CASE("a node may crash for good, even when it is idle") {
   ExploredTest test = tiny("broadcast", "n0 broadcast 1; n1 broadcast 2", 2, {"crash-stop"});
-  CHECK(!explored(test, {.deviations = 2}).failure);
+  CHECK(!explore(test, {.deviations = 2}).failure);
   test.options.crash_tolerance = glomers::CrashTolerance::durable;
-  const Exploration found = explored(test, {.deviations = 1});
+  const Exploration found = explore(test, {.deviations = 1});
   CHECK(found.failure.value().anomalies == "lost");
   CHECK(found.failure.value().schedule.at(0).deviation == Deviation::crashed);
   // A late operation, a crash before the request, and one of each node at the end of the window.
   const ExploredTest idle = tiny("echo", "n0 echo 1", 2, {"crash-stop"}, "none");
-  CHECK(explored(idle, {.deviations = 1}).levels.at(1).total == 4);
+  CHECK(explore(idle, {.deviations = 1}).levels.at(1).total == 4);
 }
 
 TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
@@ -220,7 +210,7 @@ TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
       const ClientScript parsed = parse_script(options, text);
       CHECK(to_string(options, parsed) == text);
       REQUIRE(parsed.size() == script.size());
-      for (std::size_t i = 0; i < script.size(); ++i) CHECK(parsed[i].thread == script[i].thread);
+      for (std::size_t i = 0; i < script.size(); ++i) CHECK(parsed[i].worker == script[i].worker);
     }
   }
 }
@@ -230,7 +220,7 @@ TEST_CASE("a script names a client whose turn it is not, and adds up consecutive
   options.concurrency = "3";
   const std::string text = to_string(options, generate_script(options, 3));
   CHECK(contains(text, "; n0/1 echo"));
-  CHECK(parse_script(options, text).at(2).thread == 2);
+  CHECK(parse_script(options, text).at(2).worker == 2);
   for (const char* wrong : {"n1/1 echo 1", "n0/ echo 1", "n0/x echo 1", "n0/-1 echo 1"})
     CHECK_THROWS_AS(parse_script(options, wrong), UsageError);
   CHECK(parse_script(options, "wait 100; wait 200; n0 echo 1").at(0).wait == 300ms);
@@ -250,7 +240,7 @@ TEST_CASE("each naive node fails with the script of every seed") {
     for (options.seed = 0; options.seed < 10; ++options.seed) {
       test.script = generate_script(options, 3);
       INFO(workload << ": " << to_string(options, test.script));
-      CHECK(explored(test, {}).failure);
+      CHECK(explore(test, {}).failure);
     }
   }
 }

@@ -7,6 +7,7 @@
 #include "tests/eddy/cluster/nemesis.hpp"
 #include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/run/run.hpp"
+#include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/seeds.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
@@ -37,10 +38,6 @@ struct Bug {
 
 std::string history_text(const TestOptions& options) {
   return to_jsonl(run_trial(options).history);
-}
-
-SeedResults run_seeds(const TestOptions& options, const SeedLimits& limits) {
-  return sweep(options, limits, [](const SeedResults&) {});
 }
 
 }  // namespace
@@ -223,13 +220,22 @@ TEST_CASE("nodes that differ in the end are a failure") {
 }
 
 TEST_CASE("a sweep collects the seeds that fail") {
-  CHECK(run_seeds(broken("echo", "none"), {.seeds = 20, .processes = 2}).passed == 20);
+  CHECK(search_seeds({broken("echo", "none")}, {.seeds = 20, .processes = 2}).passed == 20);
   const TestOptions bad = broken("echo", "wrong-echo");
-  const SeedResults all = run_seeds(bad, {.seeds = 4, .keep_going = true, .processes = 2});
+  const SeedResults all = search_seeds({bad}, {.seeds = 4, .keep_going = true, .processes = 2});
   CHECK(all.failed.size() == 4);
   CHECK(all.failed.at(3).starts_with("echo"));
-  const SeedResults first = run_seeds(bad, {.seeds = 1000, .processes = 2});
+  const SeedResults first = search_seeds({bad}, {.seeds = 1000, .processes = 2});
   CHECK((!first.failed.empty() && first.failed.size() < 10));
+}
+
+TEST_CASE("an error of eddy or of its options ends all jobs, and does not count as a node's") {
+  CHECK(run_job([]() -> Json { throw std::logic_error("stuck"); }).error == "stuck");
+  CHECK_THROWS_AS(run_job([]() -> Json { throw UsageError("no such choice point"); }), UsageError);
+  const auto fail_to_fork = []() -> Json {
+    throw std::system_error(EAGAIN, std::generic_category(), "fork");
+  };
+  CHECK_THROWS_AS(run_job(fail_to_fork), std::runtime_error);
 }
 
 TEST_CASE("a sweep tolerates only a few seeds whose faults left nothing to judge") {
@@ -238,20 +244,20 @@ TEST_CASE("a sweep tolerates only a few seeds whose faults left nothing to judge
   paused.time_limit_s = 2;
   paused.faults = {"pause"};
   paused.nemesis_interval_s = 30;
-  const SeedResults many = run_seeds(paused, {.seeds = 40, .processes = 2});
+  const SeedResults many = search_seeds({paused}, {.seeds = 40, .processes = 2});
   CHECK(many.passed > 0);
   REQUIRE(many.failed.size() > 10);
   CHECK(many.failed.begin()->second.starts_with("inconclusive"));
 
   while (!many.failed.contains(paused.seed) || many.failed.contains(paused.seed + 1)) ++paused.seed;
-  const SeedResults one = run_seeds(paused, {.seeds = 2});
+  const SeedResults one = search_seeds({paused}, {.seeds = 2});
   CHECK(one.inconclusive == std::set{paused.seed});
   CHECK(one.failed.empty());
-  CHECK(run_seeds(paused, {.seeds = 1}).failed.size() == 1);
+  CHECK(search_seeds({paused}, {.seeds = 1}).failed.size() == 1);
 }
 
 TEST_CASE("a sweep that passes names the mistakes that --strict would count") {
-  const SeedResults result = run_seeds(broken("broadcast", "garbage-read"), {.seeds = 2});
+  const SeedResults result = search_seeds({broken("broadcast", "garbage-read")}, {.seeds = 2});
   CHECK(result.passed == 2);
   CHECK(result.strict_only.contains("never-broadcast"));
 }

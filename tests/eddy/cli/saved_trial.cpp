@@ -1,0 +1,188 @@
+#include "tests/eddy/cli/saved_trial.hpp"
+
+#include <fmt/format.h>
+
+#include <iostream>
+
+#include "tests/eddy/check/explanations.hpp"
+#include "tests/eddy/cli/commands.hpp"
+#include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/report/diagnosis.hpp"
+#include "tests/eddy/report/progress_line.hpp"
+#include "tests/eddy/report/report.hpp"
+#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/report/timeline.hpp"
+#include "tests/eddy/search/process_pool.hpp"
+#include "tests/eddy/search/shrink.hpp"
+
+namespace eddy {
+namespace {
+
+/// Implements --log-net-send and --log-net-recv. Times are relative to `origin`.
+void log_network_event(const TestOptions& test, const NetworkEvent& event, Time origin) {
+  const bool sent = event.kind == NetworkEvent::Kind::sent;
+  if (sent ? !test.log_net_send : !test.log_net_recv) return;
+  const char* what = sent ? "send" : event.kind == NetworkEvent::Kind::lost ? "lost" : "recv";
+  std::cerr << fmt::format("{:12.3f} ms {} #{} {}\n", glomers::to_ms(event.time - origin), what,
+                           event.message_id, dump_json(event.message));
+}
+
+/// A trial, and the directory that has its files.
+class SavedTrial {
+ public:
+  SavedTrial(const TestOptions& test, const SaveOptions& options, Store& store,
+             std::filesystem::path directory)
+      : test_(test), options_(options), store_(store), directory_(std::move(directory)) {
+    if (options_.command.empty()) options_.command = command_line(test);
+  }
+
+  /// Runs the test and saves it. After an exception, saves the partial results and rethrows.
+  void run() {
+    MessageLog log;
+    ProgressLine progress;
+    Hooks hooks = {.on_progress = progress.callback(), .driver = options_.driver};
+    hooks.on_network_event = [&](const NetworkEvent& event) {
+      log.observe(event);
+      log_network_event(test_, event, log.messages().front().sent);
+    };
+    const std::filesystem::path node_logs = directory_ / "node-logs";
+    const bool has_logs = store_.attempt([&] { std::filesystem::create_directories(node_logs); });
+    hooks.node_log = {has_logs ? node_logs.string() : "", test_.log_stderr};
+    try {
+      run_trial(test_, hooks, trial_);
+    } catch (const std::exception& error) {
+      trial_.results = results_of_error(test_, error.what());
+      save(log);
+      throw;
+    }
+    add_causes(log, trial_);
+    save(log);
+  }
+
+  /// Saves the results of a trial whose process has died.
+  void record_error(const std::string& error) {
+    trial_.results = results_of_error(test_, error);
+    write_results();
+  }
+
+  /// Prints the results, and writes the report. Returns the exit status.
+  int show() {
+    std::cout << format_summary(trial_) << std::flush;
+    const bool is_shrunk = !options_.no_shrink && can_shrink(trial_) && try_shrinking();
+    if (is_shrunk)
+      store_.attempt([&] { write_report(directory_); });
+    else
+      show_details();
+    // In an exploration, a schedule in which a node crashes counts like any other that fails.
+    const bool has_error = !trial_.results.error.empty() && !options_.driver;
+    return print_failures(store_) || has_error ? exit_failure
+                                               : exit_status_of(trial_.results.verdict);
+  }
+
+ private:
+  void save(const MessageLog& log) {
+    store_.write(directory_ / "history.jsonl", to_jsonl(trial_.history));
+    store_.attempt([&] { write_messages(directory_, log, trial_.began); });
+    write_results();
+    if (trial_.results.passed()) return;
+    const Timeline timeline = build_timeline(trial_, log);
+    store_.write(directory_ / "timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
+    excerpt_ = timeline.excerpt;
+  }
+
+  void write_results() {
+    Json json = to_json(trial_.results);
+    json["options"] = to_json(test_);
+    json["again"] = options_.command;
+    json["build"] = build_text();
+    if (trial_.results.error.empty()) {
+      json["net"] = trial_.traffic.to_json();
+      json["rate"] = {{"target", test_.rate}, {"achieved", trial_.rate()}};
+      json["was-busy"] = trial_.was_busy();
+    }
+    store_.write(directory_ / "results.json", dump_json(json, 2) + '\n');
+  }
+
+  /// Prints the excerpt of the timeline and the command, and writes report.html.
+  void show_details() {
+    for (const std::string& line : excerpt_) std::cout << line << '\n';
+    std::cout << "again       " << options_.command << std::endl;
+    if (store_.attempt([&] { write_report(directory_); }))
+      std::cout << "report      " << directory_.string() << "/report.html (open it in a browser)\n";
+  }
+
+  /// Runs show_smallest() in a separate process, because the node may crash or hang with other
+  /// seeds and operations. Returns whether the smallest test was shown.
+  bool try_shrinking() {
+    try {
+      const JobResult job = run_job([&] {
+        const bool is_shown = show_smallest();
+        return Json::array({is_shown, store_.failures()});
+      });
+      if (!job.error.empty()) throw std::runtime_error(job.error);
+      store_.failures() = job.value[1].get<Strings>();
+      return job.value[0];
+    } catch (const Interrupted&) {
+      clear_interrupt();
+    } catch (const std::exception& error) {
+      print_notes({std::string("no smaller test was found: ") + error.what()});
+    }
+    return false;
+  }
+
+  /// Shrinks the test, then saves and shows the result. Returns false if it no longer fails.
+  bool show_smallest() {
+    TestOptions test = shrink(trial_, ProgressLine().callback());
+    test.log_stderr = test.log_net_send = test.log_net_recv = false;
+    const bool was_interrupted = clear_interrupt();
+    SavedTrial smallest(test, {}, store_, directory_ / "smallest");
+    smallest.run();
+    if (!smallest.trial_.results.fails_like(trial_.results)) {
+      print_notes({"the failure did not recur: the program depends on something besides the seed"});
+      std::filesystem::remove_all(smallest.directory_);
+      return false;
+    }
+
+    std::cout << (was_interrupted ? "smallest    (until the interrupt) " : "smallest    ")
+              << failure_summary(smallest.trial_.results) << '\n';
+    if (test.targeted && !was_interrupted)
+      std::cout << "faults      "
+                << (test.faults.empty() ? "none are needed" : "it needs " + join(test.faults, ", "))
+                << '\n';
+    smallest.show_details();
+    return true;
+  }
+
+  const TestOptions& test_;
+  SaveOptions options_;
+  Store& store_;
+  std::filesystem::path directory_;
+  Trial trial_;
+  Strings excerpt_;  ///< of the timeline; empty if the trial passed
+};
+
+}  // namespace
+
+int run_and_show(const TestOptions& test, const SaveOptions& options) {
+  Store store(options.store, workload_name(test));
+  SavedTrial saved(test, options, store, store.directory());
+  const auto run = [&] {
+    try {
+      saved.run();
+    } catch (const Interrupted&) {
+      if (!print_failures(store))
+        std::cout << "the partial results are in " << store.directory().string() << std::endl;
+      throw;
+    }
+    return saved.show();
+  };
+  if (!test.simulate) return run();
+
+  // Use a separate process, because a simulated node may crash or never return from a handler.
+  const JobResult job = run_job(run);
+  if (job.error.empty()) return job.value;
+  saved.record_error(job.error);
+  return saved.show();
+}
+
+}  // namespace eddy

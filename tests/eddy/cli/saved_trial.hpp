@@ -1,0 +1,24 @@
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "tests/eddy/run/run.hpp"
+
+// Runs a trial for the user: saves its files, prints its results, and shrinks a failure.
+
+namespace eddy {
+
+struct SaveOptions {
+  std::string store = "store";
+  bool no_shrink = false;
+  std::string command = {};  ///< reproduces the trial; default: `eddy test ...`
+  std::shared_ptr<TrialDriver> driver = nullptr;  ///< for an explored schedule
+};
+
+/// Runs the test, saves it in a new directory of the store, and shows it. If it fails and can be
+/// shrunk, shows the smallest failing test, which is saved in the subdirectory `smallest`. Returns
+/// the exit status.
+int run_and_show(const TestOptions& test, const SaveOptions& options);
+
+}  // namespace eddy

@@ -1,0 +1,177 @@
+#include "tests/eddy/search/explore/script.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <sstream>
+
+namespace eddy {
+namespace {
+
+/// Returns the workload's script generator, or else one that draws from its usual load. That one
+/// assumes that every operation writes, except for the kind that the final phase uses.
+ScriptGenerator make_script_generator(const TestOptions& options, Random& final_random) {
+  const WorkloadSpec& spec = find_workload(options.workload);
+  if (spec.script_generator) return spec.script_generator;
+  const Workload workload = spec.make(workload_options(options));
+  const auto step = workload.next_final ? workload.next_final(0, final_random) : std::nullopt;
+  return [workload, read = step ? step->invocation.f : ""](const ScriptTurn& turn, Random& random) {
+    Invocation drawn = workload.next(turn.worker, random);
+    for (int tries = 20; tries > 0 && turn.writes && !drawn.f.empty() && drawn.f == read; --tries)
+      drawn = workload.next(turn.worker, random);
+    return drawn;
+  };
+}
+
+/// Whether a list in a script has the form of the example: as many items, with lists and strings in
+/// the same places. Lists of steps or of keys may have any length.
+bool has_form_of(const Json& value, const Json& example) {
+  if (example.is_string()) return value.is_string();
+  if (!example.is_array()) return true;
+  if (!value.is_array() || value.empty()) return false;
+  if (example[0].is_array() || example.size() == 1)
+    return std::all_of(value.begin(), value.end(),
+                       [&](const Json& item) { return has_form_of(item, example[0]); });
+  return std::equal(value.begin(), value.end(), example.begin(), example.end(), has_form_of);
+}
+
+/// Rejects unknown operations and malformed values, for which the node would otherwise be blamed.
+void check_script(const TestOptions& options, const ClientScript& script) {
+  const WorkloadSpec& spec = find_workload(options.workload);
+  std::map<std::string, Json> examples;  // of values, by operation
+  for (const ScriptedOperation& example : example_script(options))
+    examples.emplace(example.invocation.f, example.invocation.value);
+  if (spec.make(workload_options(options)).crash_interval) examples.emplace("crash", nullptr);
+  for (const ScriptedOperation& operation : script) {
+    const std::string& f = operation.invocation.f;
+    const Json& value = operation.invocation.value;
+    require(examples.contains(f),
+            fmt::format("--script: {} has no operation '{}'", options.workload, f));
+    const Json& example = examples[f];
+    bool fits =
+        example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
+    if (spec.has_integer_values && !example.is_null()) fits = is_int64(value);
+    require(fits,
+            fmt::format("--script: {} needs {}", f,
+                        example.is_null() ? "no value" : "a value like " + dump_json(example)));
+  }
+}
+
+/// Returns which of the node's clients has its turn after the `earlier` operations.
+std::size_t default_client(const TestOptions& options, const ClientScript& earlier,
+                           std::size_t node) {
+  const auto nodes = static_cast<std::size_t>(options.node_count);
+  const auto clients = std::max(1, worker_count(options) / options.node_count);
+  const auto is_on_node = [&](const auto& operation) { return operation.worker % nodes == node; };
+  return static_cast<std::size_t>(std::ranges::count_if(earlier, is_on_node) % clients);
+}
+
+ScriptedOperation parse_operation(const TestOptions& options, const ClientScript& earlier,
+                                  const std::string& text) {
+  std::istringstream words(text);
+  std::string target;  // "n0", or "n0/1" for its second client
+  std::string value;
+  ScriptedOperation operation{};
+  words >> target >> operation.invocation.f;
+  std::getline(words, value);
+
+  const Strings nodes = node_ids(options);
+  const std::size_t slash = target.find('/');
+  const auto node =
+      static_cast<std::size_t>(std::ranges::find(nodes, target.substr(0, slash)) - nodes.begin());
+  std::size_t client = default_client(options, earlier, node);
+  std::istringstream number(target.substr(slash + 1));
+  const bool is_client = slash == std::string::npos || (number >> client && number.eof());
+  require(node < nodes.size() && is_client && !operation.invocation.f.empty(),
+          fmt::format("--script: '{}' is not a node and an operation", text));
+  const auto workers = static_cast<std::size_t>(worker_count(options));
+  operation.worker = node + client * nodes.size();
+  require(client < workers && operation.worker < workers,
+          fmt::format("--script: {} has no client; use a higher --concurrency", target));
+
+  const std::optional<Json> json = try_parse(trim(value).empty() ? "null" : value);
+  require(json.has_value(), fmt::format("--script: the value in '{}' is not JSON", text));
+  operation.invocation.value = *json;
+  return operation;
+}
+
+ClientScript parse_operations(const TestOptions& options, const std::string& text) {
+  ClientScript script;
+  Time wait{0};
+  for (const std::string& line : split(text, ';')) {
+    if (trim(line).empty()) continue;
+    std::istringstream words(line);
+    std::string word;
+    std::int64_t ms = 0;
+    if (words >> word >> ms && word == "wait" && ms >= 0 && (words >> std::ws).eof()) {
+      wait += std::chrono::milliseconds(ms);
+      continue;
+    }
+    script.push_back(parse_operation(options, script, trim(line)));
+    script.back().wait = wait;
+    wait = Time(0);
+  }
+  require(!script.empty(), "--script: the script has no operations");
+  if (!find_workload(options.workload).checker.is_custom) check_script(options, script);
+  return script;
+}
+
+}  // namespace
+
+ClientScript generate_script(const TestOptions& options, std::size_t count) {
+  const auto workers = static_cast<std::size_t>(worker_count(options));
+  Random random(options.seed);
+  const ScriptGenerator generate = make_script_generator(options, random);
+  const bool ends_with_read = find_workload(options.workload).script_ends_with_read;
+  ClientScript script;
+  for (std::size_t i = 0; i < count; ++i) {
+    const bool writes = i < 2 || (!(ends_with_read && i + 1 == count) && random.chance(0.5));
+    const Invocation next =
+        generate({static_cast<int>(i % workers), writes, i + workers >= count}, random);
+    if (next.f.empty()) break;
+    script.push_back({i % workers, next, {}});
+  }
+  return script;
+}
+
+ClientScript example_script(const TestOptions& options) {
+  const std::size_t count = 50 + 10 * static_cast<std::size_t>(worker_count(options));
+  TestOptions first_seed = options;
+  first_seed.seed = 0;
+  ClientScript example;
+  std::set<std::string> names;
+  for (const ScriptedOperation& operation : generate_script(first_seed, count))
+    if (names.insert(operation.invocation.f).second || example.size() < 2)
+      example.push_back({example.size() == 1 ? operation.worker : 0, operation.invocation});
+  return example;
+}
+
+ClientScript parse_script(const TestOptions& options, const std::string& text) {
+  try {
+    return parse_operations(options, text);
+  } catch (const UsageError& error) {
+    throw UsageError(fmt::format("{}\nAn example for {}: --script {}", error.what(),
+                                 workload_name(options),
+                                 shell_quote(to_string(options, example_script(options)))));
+  }
+}
+
+std::string to_string(const TestOptions& options, const ClientScript& script) {
+  const auto nodes = node_ids(options);
+  Strings steps;
+  ClientScript earlier;
+  for (const auto& [worker, invocation, wait] : script) {
+    if (wait > Time(0)) steps.push_back(fmt::format("wait {}", wait / 1ms));
+    const std::size_t node = worker % nodes.size(), client = worker / nodes.size();
+    std::string step = nodes[node];
+    if (client != default_client(options, earlier, node)) step += fmt::format("/{}", client);
+    step += ' ' + invocation.f;
+    steps.push_back(invocation.value.is_null() ? step : step + ' ' + dump_json(invocation.value));
+    earlier.push_back({worker, invocation});
+  }
+  return join(steps, "; ");
+}
+
+}  // namespace eddy

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "tests/eddy/check/results.hpp"
+
+// What all searches have in common. A search runs many trials, and is invalid if one of them fails.
+// It is valid only if few were inconclusive (see Results::is_inconclusive()).
+
+namespace eddy {
+
+enum class SearchKind { sweep, fuzz, exploration };
+
+/// Returns whether a search without a failure has checked enough trials to be valid.
+inline bool is_conclusive(SearchKind kind, std::uint64_t passed, std::uint64_t inconclusive) {
+  const std::uint64_t total = passed + inconclusive;
+  if (kind == SearchKind::exploration) return inconclusive <= passed;
+  // Up to 5% of the generated tests are too harsh for any node.
+  if (kind == SearchKind::fuzz) return inconclusive < passed && inconclusive <= 3 + total / 10;
+  return passed > 0 && inconclusive <= std::max<std::uint64_t>(1, total / 20);
+}
+
+struct Conclusion {
+  Verdict verdict = Verdict::valid;  ///< of the trials that have run
+  bool interrupted = false;
+  Strings notes;  ///< about the options and the nodes
+};
+
+/// Receives a line that says how far a search has come.
+using OnProgress = std::function<void(const std::string&)>;
+
+}  // namespace eddy
