@@ -1,17 +1,16 @@
 #pragma once
 
-#include <deque>
+// Checks that a simulated cluster settles down after its last operation.
 
-#include "tests/eddy/run/trial.hpp"
 #include "tests/eddy/run/worker.hpp"
 
 namespace eddy {
 
-/// Lets a simulated cluster run on after its last operation, and sets `trial.quiescent` and
-/// `trial.converged`. `ports` has one connection to each node.
+/// Lets the cluster run on, and sets Trial::quiescent and Trial::converged. `ports` has one
+/// connection to each node.
 ///
 /// Nodes without heartbeats must become quiescent. Other nodes, including unknown programs, only
 /// have to converge, and need no extra time if they already agree after the final phase.
-void check_final_state(const TrialContext& context, std::deque<NetworkPort>& ports, Trial& trial);
+void check_final_state(const TrialContext& context, const Ports& ports);
 
 }  // namespace eddy

@@ -1,75 +1,58 @@
 #pragma once
 
+// Reports progress by the wall clock, so that a slow simulation does not look like a hang.
+
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <chrono>
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
-#include <utility>
 
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 
 namespace eddy {
 
-/// Calls back twice per second of real time, however slowly virtual time passes, and measures
-/// which node and which type of message the time goes to. It does not influence the test.
+/// Calls back twice per second of real time. Like a sampling profiler, it names the node and the
+/// message that were being handled at that moment. It does not influence the trial.
 class ProgressMonitor {
  public:
-  /// `culprit` is empty unless virtual time passes at less than half the real speed.
+  /// `culprit` is empty unless virtual time passes at less than half the speed of real time.
   using Show = std::function<void(const std::string& culprit)>;
 
   ProgressMonitor(const EventLoop& loop, Show show) : loop_(loop), show_(std::move(show)) {}
 
+  void poll() { sample(last_receiver_, "is busy"); }
+
   void on_delivery(const glomers::Message& message) {
     poll();
+    last_receiver_ = message.dest;
     last_types_[message.dest] = type_of(message.body);
-    busy_ = message.dest;
   }
 
-  /// A thread of the node has been computing for a while.
-  void on_computing(const std::string& node) {
-    busy_ = node;
-    computing_.insert(node);
-    poll();
-  }
-
-  void poll() {
-    const Clock::time_point now = Clock::now();
-    spent_[{busy_, last_types_[busy_]}] += now - std::exchange(polled_, now);
-    if (now - shown_ < 500ms) return;
-    const bool is_slow = 2 * (loop_.now() - virtual_shown_) < now - shown_;
-    show_(is_slow ? culprit() : "");
-    shown_ = now;
-    virtual_shown_ = loop_.now();
-    spent_.clear();
-    computing_.clear();
-  }
+  /// Called while a thread of the node computes without a system call.
+  void on_computing(const std::string& node) { sample(node, "keeps computing"); }
 
  private:
   using Clock = std::chrono::steady_clock;
 
-  std::string culprit() const {
-    const auto& [node, type] = std::ranges::max_element(spent_, [](const auto& a, const auto& b) {
-                                 return a.second < b.second;
-                               })->first;
-    if (type.empty()) return "";
-    return fmt::format("most time goes to {}{} after it receives `{}`", node,
-                       computing_.contains(node) ? ", which keeps computing" : "",
-                       escape_controls(abbreviate(type)));
+  void sample(const std::string& node, const char* activity) {
+    const Clock::time_point now = Clock::now();
+    if (now - shown_ < 500ms) return;
+    const bool is_slow = 2 * (loop_.now() - virtual_shown_) < now - shown_;
+    const std::string type = escape_controls(abbreviate(last_types_[node]));
+    const std::string culprit = fmt::format("{} {} after it received `{}`", node, activity, type);
+    show_(is_slow && !type.empty() ? culprit : "");
+    shown_ = now;
+    virtual_shown_ = loop_.now();
   }
 
   const EventLoop& loop_;
   Show show_;
-  std::map<std::string, std::string> last_types_;  ///< by receiver
-  std::string busy_;                               ///< the receiver that has been running
-  std::set<std::string> computing_;                ///< nodes, since the last callback
-  std::map<std::pair<std::string, std::string>, Clock::duration> spent_;  ///< by receiver and type
-  Clock::time_point polled_ = Clock::now();
-  Clock::time_point shown_ = polled_;
+  std::string last_receiver_;
+  std::map<std::string, std::string> last_types_;  ///< of the messages to each node
+  Clock::time_point shown_ = Clock::now();
   Time virtual_shown_ = loop_.now();
 };
 

@@ -7,11 +7,11 @@
 
 namespace eddy {
 
-FinalGenerator each_worker(const std::vector<Invocation>& operations) {
+FinalGenerator each_worker(const std::vector<Invocation>& operations, int max_workers) {
   if (operations.empty()) return nullptr;
   std::map<int, std::size_t> begun;  // by worker
   return [=](int worker, Random&) mutable -> std::optional<FinalStep> {
-    if (begun[worker] == operations.size()) return std::nullopt;
+    if (worker >= max_workers || begun[worker] == operations.size()) return std::nullopt;
     return FinalStep{operations[begun[worker]++]};
   };
 }

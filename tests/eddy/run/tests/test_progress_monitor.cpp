@@ -14,5 +14,5 @@ TEST_CASE("progress is shown while virtual time stands still, and names what tak
   std::this_thread::sleep_for(500ms);
   monitor.on_computing("n0");
   REQUIRE_FALSE(shown.empty());
-  CHECK(shown.back() == "most time goes to n0, which keeps computing after it receives `txn`");
+  CHECK(shown.back() == "n0 keeps computing after it received `txn`");
 }

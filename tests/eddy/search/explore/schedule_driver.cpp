@@ -278,8 +278,8 @@ class ScheduleDriver : public TrialDriver {
     const auto record = [this] {
       const auto& cuts = context_->network.faults().cut;
       const Cut links(cuts.begin(), cuts.end());
-      context_->recorder.record_fault(links.empty() ? "stop-partition" : "start-partition",
-                                      links.empty() ? Json() : Json{{"cut", links}});
+      context_->record_fault(links.empty() ? "stop-partition" : "start-partition",
+                             links.empty() ? Json() : Json{{"cut", links}});
     };
     context_->network.faults().add_cut(cut);
     hasher_.add(node, to_string(fault), context_->loop.now());
@@ -304,8 +304,8 @@ class ScheduleDriver : public TrialDriver {
       Json nodes = Json::array();
       for (const auto& [stopped, how] : stopped_)
         if (how == &kind) nodes.push_back(stopped);
-      context_->recorder.record_fault(nodes.empty() ? kind.end_f : kind.begin_f,
-                                      nodes.empty() ? Json() : nodes);
+      context_->record_fault(nodes.empty() ? kind.end_f : kind.begin_f,
+                             nodes.empty() ? Json() : nodes);
     };
     record(kind.begin_f);
     const auto end = [this, node, pauses, record, &kind] {
@@ -333,7 +333,7 @@ class ScheduleDriver : public TrialDriver {
     stopped_[node] = &kind;
     cluster_->crash(node);
     hasher_.add(node, kind.begin_f, context_->loop.now());
-    context_->recorder.record_fault(kind.begin_f, Json::array({node}));
+    context_->record_fault(kind.begin_f, Json::array({node}));
   }
 
   void end_later(const std::string& fault, std::function<void()> end) {

@@ -1,5 +1,5 @@
 #include "tests/catch.hpp"
-#include "tests/eddy/run/worker.hpp"
+#include "tests/eddy/run/network_port.hpp"
 
 using namespace eddy;
 

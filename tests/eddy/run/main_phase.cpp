@@ -1,0 +1,124 @@
+#include "tests/eddy/run/main_phase.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace eddy {
+namespace {
+
+FaultContext fault_context(const TrialContext& context) {
+  const TestOptions& options = context.trial.options;
+  return {.loop = context.loop,
+          .network = context.network,
+          .cluster = context.cluster,
+          .interval = glomers::from_ms(1000 * options.nemesis_interval_s),
+          .p_loss = options.p_loss,
+          .p_duplicate = options.p_duplicate,
+          .record = std::bind_front(&TrialContext::record_fault, &context)};
+}
+
+}  // namespace
+
+MainPhase::MainPhase(const TrialContext& context, Workers& workers, const RandomStreams& random)
+    : context_(context),
+      options_(context.trial.options),
+      workers_(workers),
+      random_(random.load),
+      nemesis_(fault_context(context), random.nemesis),
+      targeted_nemesis_(fault_context(context), random.targeted_nemesis) {
+  if (options_.rate > 0)  // the mean gap is clamped, so that it fits into Time
+    loads_.push_back({.mean_gap = glomers::from_ms(1000 / std::max(options_.rate, 1e-6))});
+  if (const auto interval = context.workload.crash_interval)
+    loads_.push_back({.mean_gap = *interval, .is_crashes = true});
+}
+
+void MainPhase::start(std::function<void()> on_over) {
+  on_over_ = std::move(on_over);
+  start_faults();
+  for (Load& load : loads_) schedule(load, context_.loop.now());
+  context_.loop.after(options_.time_limit(), [this] { stop_load(); });
+}
+
+void MainPhase::start_faults() {
+  if (options_.targeted) {
+    targeted_nemesis_.start(options_.faults);
+    nemesis_.start(faults_with(FaultKind::permanent, options_.faults));
+    context_.loop.after(options_.time_limit(), [this] { targeted_nemesis_.stop(); });
+  } else {
+    nemesis_.start(options_.faults);
+  }
+  context_.loop.after(options_.time_limit(), [this] { nemesis_.suspend(); });
+}
+
+void MainPhase::heal_faults() {
+  nemesis_.stop();
+  targeted_nemesis_.stop();
+}
+
+void MainPhase::schedule(Load& load, Time due) {
+  load.due = due;
+  context_.loop.at(due, [this, &load] {
+    load.is_due = true;
+    dispatch();
+  });
+}
+
+/// Starts the operations that are due, if workers are idle.
+void MainPhase::dispatch() {
+  for (Load& load : loads_) {
+    if (!load.is_due || is_stopped_) continue;
+    std::vector<Worker*> idle;
+    for (Worker& worker : workers_)
+      if (worker.is_idle()) idle.push_back(&worker);
+    if (idle.empty())
+      load.was_blocked = true;
+    else
+      perform(load, idle);
+  }
+}
+
+/// Once --operations has skipped an operation, each operation's worker and its node's delays depend
+/// only on that operation's own random draw. Removing one operation then barely affects the others,
+/// so races survive shrinking.
+void MainPhase::perform(Load& load, const std::vector<Worker*>& idle) {
+  const std::uint64_t draw = random_.next();
+  Worker& usual = workers_[draw % workers_.size()];
+  Worker& worker = has_skipped_ && usual.is_idle() ? usual : *idle[draw % idle.size()];
+  const Invocation invocation =
+      load.is_crashes ? Invocation{"crash"} : context_.workload.next(worker.number(), random_);
+  if (invocation.f.empty()) return stop_load();
+
+  const Time began = load.was_blocked ? context_.loop.now() : load.due;
+  load.is_due = load.was_blocked = false;
+  schedule(load, began + draw_gap(load.mean_gap));
+
+  const std::size_t number = drawn_++;
+  if (options_.operations && !std::ranges::binary_search(*options_.operations, number)) {
+    has_skipped_ = true;
+    return;
+  }
+  if (has_skipped_) context_.cluster.host(worker.node()).reseed(Random(draw));
+  worker.perform(invocation, [this] {
+    dispatch();
+    end_if_over();
+  });
+}
+
+/// In a targeted test, a third of the operations start together with the previous one.
+Time MainPhase::draw_gap(Time mean) {
+  if (!options_.targeted) return random_.between(Time(0), 2 * mean);
+  return std::max(Time(0), random_.between(-3 * mean / 2, 3 * mean));
+}
+
+void MainPhase::stop_load() {
+  is_stopped_ = true;
+  end_if_over();
+}
+
+void MainPhase::end_if_over() {
+  if (!is_stopped_ || !on_over_ || !std::ranges::all_of(workers_, &Worker::is_idle)) return;
+  const auto on_over = std::exchange(on_over_, nullptr);
+  on_over();
+}
+
+}  // namespace eddy

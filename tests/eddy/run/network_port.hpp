@@ -1,0 +1,61 @@
+#pragma once
+
+// Connects a client to its node: matches replies to requests, and times out.
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tests/eddy/cluster/network.hpp"
+#include "tests/eddy/workloads/client.hpp"
+
+namespace eddy {
+
+/// For each node, describes the first message that it sent to a client that was not waiting.
+using StrayReplies = std::map<std::string, std::string>;
+
+/// The client joins the network when its port is constructed, and leaves it when the port is
+/// destroyed. If `stray_replies` is null, duplicate replies are ignored.
+class NetworkPort : public ClientPort {
+ public:
+  NetworkPort(EventLoop& loop, Network& network, std::string client, std::string node,
+              Time reply_timeout = default_reply_timeout, StrayReplies* stray_replies = nullptr);
+  ~NetworkPort() override;
+  NetworkPort(const NetworkPort&) = delete;
+  NetworkPort& operator=(const NetworkPort&) = delete;
+
+  /// Describes a reply that matched no request, if no other reply came; otherwise empty.
+  const std::string& uncorrelated_reply() const { return uncorrelated_reply_; }
+
+  const std::string& client() const { return client_; }
+  const std::string& node() const { return node_; }
+
+  void rpc(Json body, std::function<void(RpcResult)> callback) override;
+
+ private:
+  struct Call {
+    std::string type;
+    std::function<void(RpcResult)> callback;
+    TimerId timeout;
+  };
+
+  void handle(const Message& message);
+  void finish(std::int64_t msg_id, RpcResult result);
+
+  EventLoop& loop_;
+  Network& network_;
+  std::string client_;
+  std::string node_;
+  Time reply_timeout_;
+  StrayReplies* stray_replies_;         ///< may be null
+  std::map<std::int64_t, Call> calls_;  ///< by msg_id
+  std::int64_t last_msg_id_ = 0;
+  std::int64_t last_timeout_ = 0;  ///< the msg_id of the last request that timed out
+  std::string uncorrelated_reply_;
+};
+
+using Ports = std::vector<std::unique_ptr<NetworkPort>>;
+
+}  // namespace eddy
