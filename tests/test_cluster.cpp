@@ -20,9 +20,9 @@ std::vector<std::string> node_ids(std::size_t count) {
 }  // namespace
 
 const Program& solution(const std::string& challenge) {
-  const Program* const program = eddy::load_program(BUILD "/" + challenge + "/" + challenge);
-  if (!program) throw std::runtime_error("cannot load the module of " + challenge);
-  return *program;
+  const eddy::Module* const found = eddy::find_module(BUILD "/" + challenge + "/" + challenge);
+  if (!found || !found->program) throw std::runtime_error("cannot load the module of " + challenge);
+  return *found->program;
 }
 
 TestCluster::TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed)

@@ -22,14 +22,6 @@ constexpr bool loads_modules = false;
 constexpr bool loads_modules = true;
 #endif
 
-struct Module {
-  std::string contents;  ///< of its file
-  ModuleState state;
-  void* library = nullptr;   ///< from dlopen(); never unloaded
-  std::string error;         ///< why it cannot be used, or ""
-  glomers::Program program;  ///< only valid without an error
-};
-
 std::string module_path(const std::string& bin) {
   std::error_code error;
   const fs::path real = fs::weakly_canonical(bin, error);  // `bin` may be a link
@@ -50,23 +42,6 @@ std::string why_not_usable(void* library) {
       "it was built against another version of the library. Rebuild both with the same one.\n"
       "  module: {}\n  eddy:   {}",
       exports->build_id, GLOMERS_BUILD_ID);
-}
-
-/// Returns null if there is no module. The result is cached, because every trial requests it.
-const Module* find_module(const std::string& bin) {
-  static std::map<std::string, Module> modules;
-  if (modules.contains(bin)) return &modules.at(bin);
-  const std::string path = module_path(bin);
-  if (!loads_modules || !fs::exists(path)) return nullptr;
-  Module found;
-  std::ostringstream contents;
-  contents << std::ifstream(path, std::ios::binary).rdbuf();
-  found.contents = contents.str();
-  found.state = analyze_module(found.contents);
-  found.library = dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
-  found.error = why_not_usable(found.library);
-  if (found.error.empty()) found.program = exports_of(found.library)->program();
-  return &modules.emplace(bin, std::move(found)).first->second;
 }
 
 /// Loads a private copy of a module, with its own static variables. It needs a file with a new
@@ -108,14 +83,20 @@ struct IsolatedInstall {
 
 }  // namespace
 
-const ModuleState* cached_module_state(const std::string& bin) {
-  const Module* const found = find_module(bin);
-  return found ? &found->state : nullptr;
-}
-
-const glomers::Program* load_program(const std::string& bin) {
-  const Module* const found = find_module(bin);
-  return found && found->error.empty() ? &found->program : nullptr;
+const Module* find_module(const std::string& bin) {
+  static std::map<std::string, Module> modules;
+  if (modules.contains(bin)) return &modules.at(bin);
+  const std::string path = module_path(bin);
+  if (!loads_modules || !fs::exists(path)) return nullptr;
+  Module found;
+  std::ostringstream contents;
+  contents << std::ifstream(path, std::ios::binary).rdbuf();
+  found.contents = contents.str();
+  found.state = analyze_module(found.contents);
+  found.library = dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
+  found.error = why_not_usable(found.library);
+  if (found.error.empty()) found.program = exports_of(found.library)->program();
+  return &modules.emplace(bin, std::move(found)).first->second;
 }
 
 const glomers::Install& load_application(const std::string& bin, const Strings& arguments) {
@@ -131,7 +112,7 @@ const glomers::Install& load_application(const std::string& bin, const Strings& 
     throw std::invalid_argument(
         fmt::format("{} was not built with glomers_node() (CMake): there is no {} beside it", bin,
                     module_path(bin)));
-  if (!found->error.empty())
+  if (!found->program)
     throw std::invalid_argument(
         fmt::format("cannot simulate {}: {}", module_path(bin), found->error));
   const glomers::Install install =

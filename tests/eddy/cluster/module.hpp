@@ -1,9 +1,10 @@
 #pragma once
 
 // Loads a node's module for simulation in eddy's own process. glomers_node() builds the module
-// `bin`.so beside the executable `bin`. Each module is read only once.
+// `bin`.so beside the executable `bin`.
 
 #include <filesystem>
+#include <optional>
 #include <string>
 
 #include "glomers/program.hpp"
@@ -12,11 +13,16 @@
 
 namespace eddy {
 
-/// Returns null if the program has no module.
-const ModuleState* cached_module_state(const std::string& bin);
+struct Module {
+  std::string contents;  ///< of its file
+  ModuleState state;
+  void* library = nullptr;                  ///< from dlopen(); never unloaded
+  std::optional<glomers::Program> program;  ///< nullopt if this build of eddy cannot use the module
+  std::string error;                        ///< why not
+};
 
-/// Returns null if the program has no module, or if this build of eddy cannot load it.
-const glomers::Program* load_program(const std::string& bin);
+/// Returns null if the program has no module. The result is cached, and is never freed.
+const Module* find_module(const std::string& bin);
 
 /// Returns the function that installs the program's application, with these arguments, on a node.
 /// Throws std::invalid_argument if the module cannot be loaded or rejects the arguments.

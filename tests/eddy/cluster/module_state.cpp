@@ -70,14 +70,12 @@ std::vector<ModuleSymbol> elf_symbols(std::string_view file) {
       symbol.name = name_at(field_at<std::uint32_t>(file, at));
       if (index == 0)
         symbol.kind = imported;
-      else if ((section.flags & shf_tls) != 0)
-        symbol.kind = thread_local_variable;
       else if ((info & 0xf) == stt_object && (section.flags & shf_write) != 0 &&
                !string_at(file, section_names + section.name).starts_with(".data.rel.ro"))
         symbol.kind = info >> 4 == stb_local ? variable : exported_variable;
     }
   }
-  for (const Section& section : sections)  // even a stripped module has sections
+  for (const Section& section : sections)  // by section, which also works for a stripped module
     if ((section.flags & shf_tls) != 0) symbols.push_back({"thread_local", thread_local_variable});
   return symbols;
 }

@@ -53,8 +53,8 @@ bool survivors_agree(const TrialContext& context, const Ports& ports,
 void check_final_state(const TrialContext& context, const Ports& ports) {
   Trial& trial = context.trial;
   const auto& requests = find_workload(trial.options.workload).convergence_requests;
-  const glomers::Program* const program = load_program(program_path(trial.options));
-  if (program && !program->has_heartbeats) {
+  const Module* const found = find_module(program_path(trial.options));
+  if (found && found->program && !found->program->has_heartbeats) {
     trial.quiescent = becomes_quiescent(context);
   } else if (requests) {
     if (context.workload.next_final)

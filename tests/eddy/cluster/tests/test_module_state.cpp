@@ -12,9 +12,9 @@ using namespace eddy;
 TEST_CASE("each kind of state in a module is found") {
   using enum ModuleState::Needs;
   const auto state_of = [](const std::string& probe) {
-    const ModuleState* const state = cached_module_state(STATE_PROBES "/" + probe);
-    REQUIRE(state);
-    return *state;
+    const Module* const found = find_module(STATE_PROBES "/" + probe);
+    REQUIRE(found);
+    return found->state;
   };
   CHECK(state_of("FUNCTION_LOCAL").needs == own_copy);
   CHECK(contains(state_of("FUNCTION_LOCAL").reason, "calls"));
@@ -41,9 +41,9 @@ TEST_CASE("a module whose symbols cannot be read is assumed to have static varia
 TEST_CASE("the library and the solutions have no static variables, which slow down simulations") {
   for (const std::string workload :
        {"echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"}) {
-    const ModuleState* const state = cached_module_state(solutions_directory() / workload);
-    REQUIRE(state);
-    INFO(workload << " " << state->reason << ". Make it constexpr, or see common/README.md.");
-    CHECK(state->needs == ModuleState::Needs::nothing);
+    const Module* const found = find_module(solutions_directory() / workload);
+    REQUIRE(found);
+    INFO(workload << " " << found->state.reason << ". Make it constexpr, or see common/README.md.");
+    CHECK(found->state.needs == ModuleState::Needs::nothing);
   }
 }

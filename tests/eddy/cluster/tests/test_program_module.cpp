@@ -30,7 +30,7 @@ std::string loading_error(const std::string& bin) {
     load_application(bin, {});
     return "";
   } catch (const std::invalid_argument& error) {
-    CHECK(load_program(bin) == nullptr);
+    CHECK((!find_module(bin) || !find_module(bin)->program));
     return error.what();
   }
 }
@@ -66,7 +66,7 @@ TEST_CASE("a program without a module cannot be loaded") {
   const std::string text = loading_error(directory.path / "node.py");
   CHECK(contains(text, "no " + (directory.path / "node.py.so").string() + " beside it"));
   CHECK(contains(text, "glomers_node()"));
-  CHECK_FALSE(cached_module_state(directory.path / "node.py"));
+  CHECK_FALSE(find_module(directory.path / "node.py"));
 }
 
 TEST_CASE("a node's module that was built with other headers is refused") {
