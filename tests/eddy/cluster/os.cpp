@@ -122,7 +122,8 @@ void execute(Strings command, Streams streams) {
   for (std::string& word : command) words.push_back(word.data());
   words.push_back(nullptr);
   execv(words[0], words.data());
-  dprintf(STDERR_FILENO, "cannot run %s: %s\n", words[0], std::strerror(errno));
+  dprintf(STDERR_FILENO, "cannot run %s: %s%s\n", words[0], std::strerror(errno),
+          errno == ENOENT ? " (is its #! line wrong, or does it have a Windows line ending?)" : "");
   _exit(127);
 }
 

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstring>
 #include <fstream>
-#include <sstream>
 
 #include "tests/eddy/check/json.hpp"
 
@@ -210,19 +209,6 @@ Message parse_output_line(std::string_view line, bool& has_trailing_text) {
   }
   return {json["src"], json["dest"],
           json.contains("body") ? std::move(json["body"]) : Json::object()};
-}
-
-std::string shebang_error(const std::string& bin) {
-  std::string line;
-  std::ifstream file(bin);
-  std::getline(file, line);
-  if (!line.starts_with("#!")) return "";
-  if (line.ends_with('\r') && line.find(" -S") == std::string::npos)
-    return "its first line ends with the CR of a Windows line end: sed -i 's/\\r$//' " + bin;
-  std::string interpreter;
-  std::istringstream(line.substr(2)) >> interpreter;
-  if (interpreter.empty() || access(interpreter.c_str(), X_OK) == 0) return "";
-  return fmt::format("its first line names the interpreter {}, which does not exist", interpreter);
 }
 
 }  // namespace eddy

@@ -71,8 +71,4 @@ class ProcessHost : public NodeHost {
 /// Throws std::invalid_argument.
 Message parse_output_line(std::string_view line, bool& has_trailing_text);
 
-/// Returns what is wrong with a script's "#!" line, for which execv() would only report a missing
-/// file. Returns "" if the line is fine or the program is not a script.
-std::string shebang_error(const std::string& bin);
-
 }  // namespace eddy

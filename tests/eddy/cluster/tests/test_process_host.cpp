@@ -1,6 +1,5 @@
 #include <signal.h>
 
-#include <filesystem>
 #include <fstream>
 
 #include "tests/catch.hpp"
@@ -169,18 +168,4 @@ TEST_CASE("of several values on a line the first one counts") {
     CHECK(parse_output_line(line + more, has_trailing_text).body["brackets"] == "}{\"}");
     CHECK(has_trailing_text);
   }
-}
-
-TEST_CASE("a script whose interpreter is missing is explained") {
-  const std::string script = std::filesystem::temp_directory_path() / "eddy-first-line";
-  const auto fault = [&](const std::string& text) {
-    std::ofstream(script) << text;
-    return shebang_error(script);
-  };
-  for (const char* good : {"", "#!/bin/sh\n", "#! /bin/sh -e\nexit\n", "#!/usr/bin/env sh\n",
-                           "#!/usr/bin/env -S sh -e\n", "echo\r\n"})
-    CHECK(fault(good) == "");
-  CHECK(contains(fault("#!/bin/sh\r\n"), "CR"));
-  CHECK(contains(fault("#!/nowhere/sh -e\n"), "/nowhere/sh"));
-  std::filesystem::remove(script);
 }
