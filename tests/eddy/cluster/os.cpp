@@ -12,13 +12,13 @@
 #include <sys/syscall.h>
 #endif
 
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <ctime>
 #include <iostream>
-#include <utility>
 
 namespace eddy {
 namespace {
@@ -32,12 +32,6 @@ void end_with_parent() {
 #endif
 }
 
-/// An exception must not unwind the stack that the child has copied from its parent.
-[[noreturn]] void run_as_child(const std::function<int()>& main) noexcept {
-  end_with_parent();
-  _exit(main());
-}
-
 /// Recursively gives the owner full access to directories. Does not follow symbolic links.
 void unlock_directories(const fs::path& path) {
   std::error_code ignored;
@@ -47,15 +41,12 @@ void unlock_directories(const fs::path& path) {
     unlock_directories(it->path());
 }
 
-volatile sig_atomic_t was_interrupted = 0;
-volatile std::time_t interrupted_at = 0;
+std::atomic<std::time_t> interrupted_at = 0;  ///< the interrupt flag; 0 if it is clear
 
 void on_interrupt(int signal_number) {
   const std::time_t now = time(nullptr);
-  if (was_interrupted == 0) {
-    interrupted_at = now;
-    was_interrupted = 1;
-  } else if (now > interrupted_at + 1) {  // timeout(1) sends each signal twice at once
+  if (interrupted_at == 0) interrupted_at = now;
+  if (now > interrupted_at + 1) {  // timeout(1) sends each signal twice at once
     signal(signal_number, SIG_DFL);
     raise(signal_number);
   }
@@ -104,11 +95,11 @@ void catch_interrupts() {
 }
 
 bool is_interrupted() {
-  return was_interrupted != 0;
+  return interrupted_at != 0;
 }
 
 bool clear_interrupt() {
-  return std::exchange(was_interrupted, 0) != 0;
+  return interrupted_at.exchange(0) != 0;
 }
 
 void execute(Strings command, Streams streams) {
@@ -132,7 +123,13 @@ ChildProcess::ChildProcess(const std::function<int()>& main) {
   std::cout.flush();         // otherwise both processes print the buffer
   pid_ = fork();
   if (pid_ < 0) throw_errno("fork");
-  if (pid_ == 0) run_as_child(main);
+  if (pid_ > 0) return;
+  end_with_parent();
+  try {
+    _exit(main());
+  } catch (...) {
+    std::terminate();  // an exception must not unwind the stack that was copied from the parent
+  }
 }
 
 ChildProcess::ChildProcess(const Strings& command, Streams streams, const fs::path& directory)
@@ -226,11 +223,9 @@ TemporaryDirectory::TemporaryDirectory() {
 }
 
 TemporaryDirectory::~TemporaryDirectory() {
-  std::error_code error;
-  fs::remove_all(path_, error);
-  if (!error) return;
   unlock_directories(path_);
-  fs::remove_all(path_, error);
+  std::error_code ignored;
+  fs::remove_all(path_, ignored);
 }
 
 }  // namespace eddy
