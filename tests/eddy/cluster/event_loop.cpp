@@ -2,6 +2,9 @@
 
 #include <poll.h>
 
+#include <algorithm>
+#include <vector>
+
 #include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
@@ -30,7 +33,7 @@ void VirtualLoop::run_once() {
   timers_.pop_due(now_)();
 }
 
-std::vector<int> PollLoop::ready_files(Time max_wait) const {
+void PollLoop::poll_files(Time max_wait) {
   std::vector<pollfd> fds;
   for (const auto& [fd, watch] : watched_) fds.push_back({fd, watch.events, 0});
   const auto wait_ms =
@@ -38,26 +41,16 @@ std::vector<int> PollLoop::ready_files(Time max_wait) const {
   if (poll(fds.data(), static_cast<nfds_t>(fds.size()), static_cast<int>(wait_ms.count())) < 0 &&
       errno != EINTR)
     throw_errno("poll");
-  std::vector<int> ready;
-  for (const pollfd& fd : fds)
-    if (fd.revents != 0) ready.push_back(fd.fd);
-  return ready;
-}
-
-void PollLoop::dispatch(int fd) {
-  const auto watch = watched_.find(fd);
-  if (watch == watched_.end()) return;           // an earlier callback has removed it
-  const auto on_ready = watch->second.on_ready;  // a copy, as it may remove itself
-  on_ready();
-}
-
-Time RealLoop::now() const {
-  return std::chrono::steady_clock::now().time_since_epoch();
+  for (const pollfd& file : fds) {
+    const auto watch = watched_.find(file.fd);  // an earlier callback may have removed it
+    if (file.revents == 0 || watch == watched_.end()) continue;
+    const auto on_ready = watch->second.on_ready;  // a copy, as it may remove itself
+    on_ready();
+  }
 }
 
 void RealLoop::run_once() {
-  const std::vector<int> ready = ready_files(timers_.next_due().value_or(Time::max()) - now());
-  for (const int fd : ready) dispatch(fd);
+  poll_files(timers_.next_due().value_or(Time::max()) - now());
   const Time start = now();
   if (const auto due = timers_.next_due()) lag_ = std::max(lag_, start - *due);
   while (const auto callback = timers_.pop_due(start)) callback();

@@ -1,10 +1,10 @@
 #pragma once
 
+// The event loops in which tests run, in real and in virtual time.
+
 #include <functional>
 #include <map>
-#include <stdexcept>
 #include <utility>
-#include <vector>
 
 #include "glomers/time.hpp"
 
@@ -16,8 +16,7 @@ using std::chrono_literals::operator""s;
 using std::chrono_literals::operator""ms;
 using std::chrono_literals::operator""us;
 
-/// All of a test runs in the callbacks of one EventLoop, one at a time, so the same code works in
-/// real and in virtual time.
+/// Everything in a test happens in callbacks of one EventLoop, which runs them one at a time.
 class EventLoop {
  public:
   EventLoop() = default;
@@ -84,9 +83,8 @@ class PollLoop : public EventLoop {
   void unwatch(int fd) { watched_.erase(fd); }
 
  protected:
-  /// Waits up to `max_wait`, and returns the ready descriptors in ascending order.
-  std::vector<int> ready_files(Time max_wait) const;
-  void dispatch(int fd);
+  /// Waits up to `max_wait`, and calls back for the ready descriptors in ascending order.
+  void poll_files(Time max_wait);
 
  private:
   struct Watch {
@@ -97,9 +95,10 @@ class PollLoop : public EventLoop {
   std::map<int, Watch> watched_;
 };
 
+/// Real time: the loop sleeps until a timer is due or a descriptor is ready.
 class RealLoop : public PollLoop {
  public:
-  Time now() const override;
+  Time now() const override { return std::chrono::steady_clock::now().time_since_epoch(); }
 
  protected:
   void run_once() override;

@@ -113,7 +113,7 @@ void Tracer::run_once() {
     wait_until_all_stopped();
     if (due.thread || due.alarm) continue;
     due.node->next_read = Time::max();
-    for (const int fd : ready_files(Time(0))) dispatch(fd);
+    poll_files(Time(0));
     return;
   }
   now_ = std::max(now_, next_timer());
