@@ -75,8 +75,7 @@ void InProcessHost::run_step(const std::function<void()>& step) {
     step();
   } catch (const glomers::InvariantError& error) {
     node_->log(error.what());
-    throw NodeFailure(FailureKind::broken_invariant, id_, "broke: " + error.invariant, "",
-                      log_.last_lines(), error.invariant);
+    fail(FailureKind::broken_invariant, "broke: " + error.invariant, "", error.invariant);
   }
   last_step_ = node_->now();
   for (Message& message : node_->take_output()) on_message_(std::move(message));

@@ -16,25 +16,7 @@ bool logs_message(const std::string& line) {
          (contains(line, " Node ") && line.ends_with(" initialized"));
 }
 
-std::string failure_text(const std::string& node, const std::string& cause, const std::string& line,
-                         std::deque<std::string> last_log_lines) {
-  std::string text = fmt::format("node {} {}", node, cause);
-  if (!line.empty()) text += "\n  the line: " + escape_controls(abbreviate(line));
-  if (last_log_lines.empty()) return text + "\n  it wrote nothing to stderr";
-  text += line.empty() ? "; it wrote to stderr: " : "\n  it wrote to stderr: ";
-  for (std::string& log_line : last_log_lines) log_line = escape_controls(abbreviate(log_line));
-  return text + join(last_log_lines, "\n    ");
-}
-
 }  // namespace
-
-NodeFailure::NodeFailure(FailureKind what_kind, std::string node_id, const std::string& cause,
-                         const std::string& line, const std::deque<std::string>& last_log_lines,
-                         std::string invariant_name)
-    : std::runtime_error(failure_text(node_id, cause, line, last_log_lines)),
-      kind(what_kind),
-      node(std::move(node_id)),
-      invariant(std::move(invariant_name)) {}
 
 NodeLog::NodeLog(const std::string& node, const Options& options) : node_(node), options_(options) {
   if (!options.directory.empty()) file_.open(fmt::format("{}/{}.log", options.directory, node));
@@ -75,6 +57,21 @@ std::deque<std::string> NodeLog::last_lines() const {
   std::deque<std::string> lines = last_lines_;
   if (!unfinished_.empty()) lines.push_back(unfinished_);
   return lines;
+}
+
+void NodeHost::fail(FailureKind kind, const std::string& cause, const std::string& line,
+                    const std::string& invariant) {
+  read_log();
+  std::deque<std::string> log_lines = log_.last_lines();
+  for (std::string& log_line : log_lines) log_line = escape_controls(abbreviate(log_line));
+  std::string text = cause;
+  if (!line.empty()) text += "\n  the line: " + escape_controls(abbreviate(line));
+  if (log_lines.empty())
+    text += "\n  it wrote nothing to stderr";
+  else
+    text += (line.empty() ? "; it wrote to stderr: " : "\n  it wrote to stderr: ") +
+            join(log_lines, "\n    ");
+  throw NodeFailure(kind, id_, text, invariant);
 }
 
 }  // namespace eddy

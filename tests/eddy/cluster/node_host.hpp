@@ -20,12 +20,14 @@ namespace eddy {
 
 using glomers::Message;
 
-/// A node exited, failed to start, or violated the protocol. what() includes the node, the cause,
-/// the offending line, and the end of the node's log.
+/// A node exited, failed to start, or violated the protocol. what() is a message for the user.
 struct NodeFailure : std::runtime_error {
-  NodeFailure(FailureKind what_kind, std::string node_id, const std::string& cause,
-              const std::string& line, const std::deque<std::string>& last_log_lines,
-              std::string invariant_name = "");
+  NodeFailure(FailureKind what_kind, const std::string& id, const std::string& text,
+              const std::string& broken = "")
+      : std::runtime_error("node " + id + ' ' + text),
+        kind(what_kind),
+        node(id),
+        invariant(broken) {}
 
   FailureKind kind;
   std::string node;
@@ -101,11 +103,10 @@ class NodeHost {
   /// Returns a warning to print after the node's name, or "".
   virtual std::string note() const { return ""; }
 
-  /// Throws NodeFailure. `line` is the output that caused it, if any.
-  [[noreturn]] void fail(FailureKind kind, const std::string& cause, const std::string& line = "") {
-    read_log();
-    throw NodeFailure(kind, id_, cause, line, log_.last_lines());
-  }
+  /// Throws a NodeFailure that shows the cause, the offending output if any, and the end of the
+  /// log.
+  [[noreturn]] void fail(FailureKind kind, const std::string& cause, const std::string& line = "",
+                         const std::string& invariant = "");
 
  protected:
   /// Adds to the log what the node has written since the last call.

@@ -249,7 +249,7 @@ class ScheduleDriver : public TrialDriver {
   void after_event(const std::string& member, bool is_timer) {
     if (++log_.events > max_events)
       throw NodeFailure(FailureKind::endless_events, member,
-                        "never stops sending messages and setting timers", "", {});
+                        "never stops sending messages and setting timers");
     const std::size_t released = std::erase_if(held_, [&](const Held& held) {
       return held.receiver == member && (is_timer || !held.until_timer);
     });
