@@ -11,6 +11,11 @@ struct InjectedFault {
   Heal heal;
 };
 
+struct Partition {
+  std::string shape;  ///< a name for the history
+  Cut cut;
+};
+
 std::size_t majority(std::size_t count) {
   return count / 2 + 1;
 }
@@ -37,6 +42,29 @@ Cut ring_of_majorities(const Strings& ring) {
       cut.insert({ring[(first + i) % count], middle});
   }
   return cut;
+}
+
+/// Draws one of Maelstrom's partitions (jepsen.nemesis.combined). "one" isolates a node, "majority"
+/// splits the cluster in half, "minority-third" isolates less than a third (nobody below four
+/// nodes), and "majorities-ring" lets each node receive from a different majority.
+Partition draw_partition(Strings nodes, Random& random) {
+  const auto shape = random.below(4);
+  random.shuffle(nodes);
+  if (shape == 3) return {"majorities-ring", ring_of_majorities(nodes)};
+  const char* const names[] = {"one", "majority", "minority-third"};
+  const std::size_t sizes[] = {1, nodes.size() / 2, (nodes.size() - 1) / 3};
+  return {names[shape], cut_between(nodes, sizes[shape], sizes[shape])};
+}
+
+/// Cuts links in one direction only: those from the first node, those to it, or a single one.
+Partition draw_one_way(const Strings& nodes, Random& random) {
+  if (nodes.size() < 2) return {"none", {}};
+  const auto shape = random.below(3);
+  if (shape == 0) return {"link", {{nodes[0], nodes[1]}}};
+  Cut cut;
+  for (std::size_t i = 1; i < nodes.size(); ++i)
+    cut.insert(shape == 1 ? Link(nodes[0], nodes[i]) : Link(nodes[i], nodes[0]));
+  return {shape == 1 ? "mute" : "deaf", cut};
 }
 
 /// Cuts the first node off: alone, with a minority, or from only some of the others.
@@ -95,6 +123,15 @@ InjectedFault disturb_services(LinkFaults& links, Random& random) {
   if (how == 0) return set_until_healed(links.slow_services, true, "slow");
   if (how == 1) return set_until_healed(links.refusing_services, true, "refusing");
   return set_until_healed(links.service_loss, 0.5, "losing");
+}
+
+/// Draws the nodes to kill or pause: as in Maelstrom one, a minority, a majority, or all.
+Strings draw_targets(Strings nodes, Random& random) {
+  random.shuffle(nodes);
+  const std::size_t counts[] = {1, majority(nodes.size()) - 1, majority(nodes.size()),
+                                nodes.size()};
+  nodes.resize(counts[random.below(std::size(counts))]);
+  return nodes;
 }
 
 /// Calls the method `stop` for some nodes, and `start` when the fault ends.
@@ -182,37 +219,6 @@ Heal inject(const FaultKind& kind, const FaultContext& context, Random& random,
     heal();
     context.record(kind.end_f, nullptr);
   };
-}
-
-Partition draw_partition(Strings nodes, Random& random) {
-  const auto shape = random.below(4);
-  random.shuffle(nodes);
-  if (shape == 3) return {"majorities-ring", ring_of_majorities(nodes)};
-  const char* const names[] = {"one", "majority", "minority-third"};
-  const std::size_t sizes[] = {1, nodes.size() / 2, (nodes.size() - 1) / 3};
-  return {names[shape], cut_between(nodes, sizes[shape], sizes[shape])};
-}
-
-Partition draw_one_way(const Strings& nodes, Random& random) {
-  if (nodes.size() < 2) return {"none", {}};
-  const auto shape = random.below(3);
-  if (shape == 0) return {"link", {{nodes[0], nodes[1]}}};
-  Cut cut;
-  for (std::size_t i = 1; i < nodes.size(); ++i)
-    cut.insert(shape == 1 ? Link(nodes[0], nodes[i]) : Link(nodes[i], nodes[0]));
-  return {shape == 1 ? "mute" : "deaf", cut};
-}
-
-Strings draw_targets(Strings nodes, Random& random) {
-  random.shuffle(nodes);
-  const std::size_t counts[] = {1, majority(nodes.size()) - 1, majority(nodes.size()),
-                                nodes.size()};
-  nodes.resize(counts[random.below(std::size(counts))]);
-  return nodes;
-}
-
-std::size_t max_crashes(std::size_t node_count) {
-  return node_count == 2 ? 1 : (node_count - 1) / 2;
 }
 
 }  // namespace eddy

@@ -30,23 +30,9 @@ using Heal = std::function<void()>;
 Heal inject(const FaultKind& kind, const FaultContext& context, Random& random,
             const std::string& victim = "");
 
-struct Partition {
-  std::string shape;  ///< a name for the history
-  Cut cut;
-};
-
-/// Draws one of Maelstrom's partitions (jepsen.nemesis.combined). "one" isolates a node, "majority"
-/// splits the cluster in half, "minority-third" isolates less than a third (nobody below four
-/// nodes), and "majorities-ring" lets each node receive from a different majority.
-Partition draw_partition(Strings nodes, Random& random);
-
-/// Cuts links in one direction only: those from the first node, those to it, or a single one.
-Partition draw_one_way(const Strings& nodes, Random& random);
-
-/// Draws the nodes to kill or pause: as in Maelstrom one, a minority, a majority, or all.
-Strings draw_targets(Strings nodes, Random& random);
-
 /// Returns the most nodes that crash-stop may kill: a minority, or one of two.
-std::size_t max_crashes(std::size_t node_count);
+inline std::size_t max_crashes(std::size_t node_count) {
+  return node_count == 2 ? 1 : (node_count - 1) / 2;
+}
 
 }  // namespace eddy

@@ -32,10 +32,27 @@ std::vector<std::set<std::string>> views(const Strings& all, const Cut& cut) {
   return result;
 }
 
+/// Injects a fault into a cluster of `count` nodes, and returns the value that the history records.
+Json draw_fault(FaultId id, int count, Random& random) {
+  VirtualLoop loop;
+  Network network(loop, Random(1), {});
+  Cluster cluster(loop, network, nodes(count),
+                  [&](const std::string& node, NodeHost::OnMessage send) {
+                    return std::make_unique<InProcessHost>(loop, Random(1), nullptr, node,
+                                                           NodeLog::Options(), send);
+                  });
+  Json recorded;
+  const auto record = [&](const std::string&, const Json& value) { recorded = value; };
+  inject(fault_kind(id), {loop, network, cluster, 1s, 0, 0, record}, random);
+  return recorded;
+}
+
 /// Draws partitions until one has this shape.
-Cut partition_of(const std::string& shape, const Strings& all, Random& random) {
-  for (;;)
-    if (const Partition drawn = draw_partition(all, random); drawn.shape == shape) return drawn.cut;
+Cut partition_of(const std::string& shape, int count, Random& random) {
+  for (;;) {
+    const Json drawn = draw_fault(FaultId::partition, count, random);
+    if (drawn["shape"] == shape) return drawn["cut"].get<Cut>();
+  }
 }
 
 void run_until(VirtualLoop& loop, Time end) {
@@ -48,7 +65,7 @@ void run_until(VirtualLoop& loop, Time end) {
 TEST_CASE("partitions split the nodes into two groups of the right size") {
   Random random(1);
   const auto links = [&](const std::string& shape, int count) {
-    const Cut cut = partition_of(shape, nodes(count), random);
+    const Cut cut = partition_of(shape, count, random);
     CHECK(is_symmetric(cut));
     return cut.size();
   };
@@ -64,7 +81,7 @@ TEST_CASE("in a ring of majorities each node receives from another majority") {
   Random random(1);
   for (const int count : {4, 5, 7, 25}) {
     const std::vector<std::set<std::string>> all =
-        views(nodes(count), partition_of("majorities-ring", nodes(count), random));
+        views(nodes(count), partition_of("majorities-ring", count, random));
     for (const auto& view : all) {
       CHECK(view.size() >= static_cast<std::size_t>(count / 2 + 1));
       CHECK(view.size() < static_cast<std::size_t>(count));
@@ -80,10 +97,11 @@ TEST_CASE("all shapes of partitions are drawn") {
   std::map<std::string, int> shapes;
   std::set<std::string> one_way_shapes;
   for (int i = 0; i < 400; ++i) {
-    ++shapes[draw_partition(nodes(5), random).shape];
-    const Partition one_way = draw_one_way(nodes(5), random);
-    one_way_shapes.insert(one_way.shape);
-    for (const auto& [from, to] : one_way.cut) REQUIRE(one_way.cut.count({to, from}) == 0);
+    ++shapes[draw_fault(FaultId::partition, 5, random)["shape"].get<std::string>()];
+    const Json one_way = draw_fault(FaultId::one_way, 5, random);
+    one_way_shapes.insert(one_way["shape"].get<std::string>());
+    const Cut cut = one_way["cut"].get<Cut>();
+    for (const auto& [from, to] : cut) REQUIRE(cut.count({to, from}) == 0);
   }
   CHECK(shapes.size() == 4);
   for (const auto& [shape, count] : shapes) CHECK(count > 70);
@@ -95,7 +113,7 @@ TEST_CASE("pause and kill affect one node, a minority, a majority or all") {
   std::map<std::size_t, int> counts;
   std::map<std::string, int> hits;
   for (int i = 0; i < 400; ++i) {
-    const Strings targets = draw_targets(nodes(5), random);
+    const Strings targets = draw_fault(FaultId::kill, 5, random).get<Strings>();
     ++counts[targets.size()];
     for (const std::string& node : targets) ++hits[node];
   }
