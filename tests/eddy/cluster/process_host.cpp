@@ -116,10 +116,6 @@ void ProcessHost::write_input() {
   loop_.unwatch(input_fd_);
 }
 
-bool ProcessHost::has_read_all() const {
-  return to_write_.empty() && bytes_in(input_fd_) == 0;
-}
-
 void ProcessHost::read_output() {
   const std::size_t searched = partial_line_.size();
   const bool has_ended = !read_available(output_fd_, partial_line_);

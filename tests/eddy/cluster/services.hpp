@@ -1,5 +1,7 @@
 #pragma once
 
+// Maelstrom's services: three key-value stores and a timestamp oracle that nodes can call.
+
 #include <functional>
 #include <optional>
 
@@ -7,8 +9,8 @@
 
 namespace eddy {
 
-/// One of Maelstrom's services. Returns the body of the reply without in_reply_to, or nullopt if it
-/// does not support the request's type. Missing fields count as null.
+/// Returns the body of the reply without in_reply_to, or nullopt if the service does not support
+/// the request's type. Missing fields count as null.
 using Service = std::function<std::optional<Json>(const Message& request)>;
 
 /// A linearizable key-value map.
