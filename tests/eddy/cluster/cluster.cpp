@@ -178,24 +178,21 @@ void Cluster::handle_output(Member& member, Message message) {
 void Cluster::check_for_flood(NodeHost& sender, const Message& message) {
   const std::string& dest = message.dest;
   std::size_t waiting = network_.queued_for(dest);
-  if (waiting > max_queued)
-    sender.fail(FailureKind::flood,
-                fmt::format("floods the network: {} messages are queued for {}", waiting, dest),
-                dump_json(message));
+  const auto fail = [&](const std::string& details) {
+    const std::string queue = fmt::format("{} messages are queued for {}", waiting, dest);
+    sender.fail(FailureKind::flood, "floods the network: " + queue + details, dump_json(message));
+  };
+  if (waiting > max_queued) fail("");
   if (const auto receiver = members_.find(dest); receiver != members_.end())
     waiting += receiver->second.host->unread_messages();
   if (waiting < suspicious_queued) return;
   Json body = message.body;
   if (body.is_object()) body.erase("msg_id");
   if (++flood_sample_[dest + dump_json(body)] == max_repeats)
-    sender.fail(
-        FailureKind::flood,
-        fmt::format(
-            "floods the network: {} messages are queued for {}, and it has just been sent the "
-            "same `{}` {} times\n"
-            "  (forward each message only once, and wait before you retry)",
-            waiting, dest, abbreviate(std::string(type_of(body))), max_repeats),
-        dump_json(message));
+    fail(
+        fmt::format(", and it has just been sent the same `{}` {} times\n"
+                    "  (forward each message only once, and wait before you retry)",
+                    abbreviate(std::string(type_of(body))), max_repeats));
   if (++flood_sample_size_ < max_flood_sample) return;
   flood_sample_.clear();
   flood_sample_size_ = 0;

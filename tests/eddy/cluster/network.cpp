@@ -5,13 +5,8 @@
 
 namespace eddy {
 
-double Traffic::messages_per_operation() const {
-  return operations == 0 ? 0
-                         : static_cast<double>(server_messages) / static_cast<double>(operations);
-}
-
-double Traffic::bytes_per_operation() const {
-  return operations == 0 ? 0 : static_cast<double>(server_bytes) / static_cast<double>(operations);
+double Traffic::per_operation(std::uint64_t total) const {
+  return operations == 0 ? 0 : static_cast<double>(total) / static_cast<double>(operations);
 }
 
 Json Traffic::to_json() const {
@@ -67,15 +62,14 @@ void Network::send(Message sent) {
       .between_nodes = from == Role::node && to == Role::node,
       .message = std::make_shared<const Message>(std::move(sent))};
   const Message& message = *envelope.message;
+  report(NetworkEvent::Kind::sent, envelope);
+  if (to == Role::service) traffic_.uses_services = true;
   if (involves_client) {
     ++traffic_.client_messages;
-  } else {
-    ++traffic_.server_messages;
-    traffic_.server_bytes += text_size(message.body);
+    return enqueue(envelope, Time(0));
   }
-  if (to == Role::service) traffic_.uses_services = true;
-  report(NetworkEvent::Kind::sent, envelope);
-  if (involves_client) return enqueue(envelope, Time(0));
+  ++traffic_.server_messages;
+  traffic_.server_bytes += text_size(message.body);
   const double loss = std::max(faults_.loss, envelope.between_nodes ? 0 : faults_.service_loss);
   if (random_.chance(loss)) return report(NetworkEvent::Kind::lost, envelope);
   transmit(envelope);

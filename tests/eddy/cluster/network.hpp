@@ -29,9 +29,10 @@ struct Traffic {
   bool uses_services = false;      ///< whether any request was sent to a service
   std::size_t operations = 0;      ///< client operations; set by the caller
 
-  /// These count traffic between servers, and return 0 if there were no operations.
-  double messages_per_operation() const;
-  double bytes_per_operation() const;
+  /// Returns 0 if there were no operations.
+  double per_operation(std::uint64_t total) const;
+  double messages_per_operation() const { return per_operation(server_messages); }
+  double bytes_per_operation() const { return per_operation(server_bytes); }
 
   /// Returns {"clients", "servers"}, with the field names of Maelstrom's results.
   Json to_json() const;
