@@ -16,12 +16,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-#ifdef EDDY_STATIC
-constexpr bool loads_modules = false;
-#else
-constexpr bool loads_modules = true;
-#endif
-
 std::string module_path(const std::string& bin) {
   std::error_code error;
   const fs::path real = fs::weakly_canonical(bin, error);  // `bin` may be a link
@@ -48,20 +42,14 @@ std::string why_not_usable(void* library) {
 /// name, because the dynamic linker never loads the same one twice.
 std::shared_ptr<void> load_copy(const std::string& contents) {
   static std::uint64_t copies = 0;
-  std::string file = fs::temp_directory_path() / fmt::format("eddy-module-{}-XXXXXX", ++copies);
-  const int fd = mkstemp(file.data());
-  const bool is_written =
-      fd >= 0 && write(fd, contents.data(), contents.size()) == std::ssize(contents);
-  void* const library = is_written ? dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL) : nullptr;
-  if (fd >= 0) {
-    unlink(file.c_str());
-    close(fd);
-  }
+  const TemporaryDirectory directory;
+  const std::string file = directory.path() / fmt::format("module-{}.so", ++copies);
+  std::ofstream(file, std::ios::binary) << contents;
+  if (fs::file_size(file) != contents.size()) throw std::runtime_error("cannot write " + file);
+  void* const library = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library) return {library, dlclose};
-  throw std::runtime_error(
-      fmt::format("its module has static variables, so each node needs a copy of it, but {} "
-                  "cannot be {}. Set TMPDIR to another directory",
-                  file, is_written ? std::string("loaded: ") + dlerror() : "written"));
+  throw std::runtime_error(fmt::format(
+      "cannot load a copy of its module: {}. Set TMPDIR to another directory", dlerror()));
 }
 
 /// Installs an application on a node, so that it shares no state with other nodes.
@@ -84,10 +72,13 @@ struct IsolatedInstall {
 }  // namespace
 
 const Module* find_module(const std::string& bin) {
+#ifdef EDDY_STATIC
+  return nullptr;  // a statically linked program cannot load modules
+#endif
   static std::map<std::string, Module> modules;
   if (modules.contains(bin)) return &modules.at(bin);
   const std::string path = module_path(bin);
-  if (!loads_modules || !fs::exists(path)) return nullptr;
+  if (!fs::exists(path)) return nullptr;
   Module found;
   std::ostringstream contents;
   contents << std::ifstream(path, std::ios::binary).rdbuf();
@@ -105,9 +96,6 @@ const glomers::Install& load_application(const std::string& bin, const Strings& 
   if (loaded.contains(key)) return loaded.at(key);
 
   const Module* const found = find_module(bin);
-  if (!loads_modules)
-    throw std::invalid_argument(
-        "this eddy is a single file that cannot load modules. Build it from source");
   if (!found)
     throw std::invalid_argument(
         fmt::format("{} was not built with glomers_node() (CMake): there is no {} beside it", bin,
