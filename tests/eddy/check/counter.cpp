@@ -159,7 +159,7 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
       errors.push_back(to_json(*read));
       const Symptom symptom = value < sums.front().low ? Symptom::low_sum : Symptom::other;
       result.add("final-read", Sentence("{}, but {}", who_read, explain_wrong_sum(sums, value)),
-                 {.value = value, .symptom = symptom});
+                 symptom);
     }
     const Op& first = *final_reads.front();
     if (read->value != first.value)

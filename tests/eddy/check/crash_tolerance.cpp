@@ -30,15 +30,14 @@ void check_final_elements(const Checker& checker, const FinalReads& reads, Check
     for (const auto& [key, collection] : collections)
       for (std::size_t i = 0; i < collection.proofs.size(); ++i) {
         if (found[key].contains(i)) continue;
-        const Json& element = collection.elements.value(i);
         const auto [proof, was_read] = collection.proofs[i];
-        result.add(
-            finding_kind::lost,
-            Sentence("{} did not read value {}{} at the end, although {} had {} it at {}.",
-                     client_of(*ops.back()), element,
-                     key.is_null() ? "" : " of key " + key_name(key), mention(*proof, proof->node),
-                     was_read ? "returned" : "acknowledged", format_seconds(proof->time_ns)),
-            {key, element, key.is_null() ? Symptom::missing_value : Symptom::other});
+        Sentence element = mention_value(collection.elements.value(i));
+        if (!key.is_null()) element += " of key " + mention_key(key);
+        result.add(finding_kind::lost,
+                   Sentence("{} did not read value {} at the end, although {} had {} it at {}.",
+                            client_of(*ops.back()), element, mention(*proof, proof->node),
+                            was_read ? "returned" : "acknowledged", format_seconds(proof->time_ns)),
+                   key.is_null() ? Symptom::missing_value : Symptom::other);
       }
   }
 }

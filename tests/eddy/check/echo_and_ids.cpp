@@ -45,10 +45,10 @@ Json most_frequent(const Duplicates& duplicates) {
 }
 
 void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
-  Sentence sentence("{} got the id {}, which {} had already received.", client_of(*ops[1]), id,
-                    client_of(*ops[0]));
+  Sentence sentence("{} got the id {}, which {} had already received.", client_of(*ops[1]),
+                    mention_value(id), client_of(*ops[0]));
   if (ops.size() > 2) sentence += Sentence(" It was generated {} times.", ops.size());
-  result.add("duplicated", sentence, {.value = id});
+  result.add("duplicated", sentence);
 }
 
 /// Every echo that completed as ok or fail must have returned what was sent.

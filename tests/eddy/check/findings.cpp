@@ -11,6 +11,8 @@ Sentence& Sentence::operator+=(const Sentence& more) {
 }
 
 void Sentence::add_mentions(const Sentence& other) {
+  if (details.key.is_null()) details.key = other.details.key;
+  if (details.value.is_null()) details.value = other.details.value;
   for (std::size_t i = 0; i < other.operations.size(); ++i) {
     if (contains(operations, other.operations[i])) continue;
     operations.push_back(other.operations[i]);
@@ -28,6 +30,18 @@ Sentence mention(const Op& op, std::string words) {
 Sentence client_of(const Op& op) {
   if (op.node.empty()) return mention(op, fmt::format("process {}", op.process));
   return mention(op, fmt::format("{} of {}", op.client, op.node));
+}
+
+Sentence mention_key(const Json& key) {
+  Sentence sentence = short_json(key);
+  sentence.details.key = key;
+  return sentence;
+}
+
+Sentence mention_value(const Json& value) {
+  Sentence sentence = short_json(value);
+  sentence.details.value = value;
+  return sentence;
 }
 
 Json to_json(Verdict verdict) {
@@ -56,28 +70,27 @@ Json to_json(const CheckResult& result) {
   return json;
 }
 
-void CheckResult::add(const std::string& kind, const Sentence& sentence, Details details,
+void CheckResult::add(const std::string& kind, const Sentence& sentence, Symptom symptom,
                       Severity severity) {
   constexpr std::size_t max_examples = 8;
   std::vector<Finding>& examples = findings[kind];
-  if (examples.size() < max_examples) {
-    examples.push_back(
-        {kind, sentence.text, sentence.operations, sentence.nodes, std::move(details), severity});
+  if (examples.size() == max_examples) {
+    ++examples.back().count;
     return;
   }
-  ++examples.back().count;
-  examples.back().severity = std::max(examples.back().severity, severity);
+  const Details details = {sentence.details.key, sentence.details.value, symptom};
+  examples.push_back({kind, sentence.text, sentence.operations, sentence.nodes, details, severity});
 }
 
 void CheckResult::add_strict_only(const std::string& kind, const Sentence& sentence,
-                                  Details details) {
-  add(kind, sentence, std::move(details), Severity::strict_only);
+                                  Symptom symptom) {
+  add(kind, sentence, symptom, Severity::strict_only);
 }
 
-void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Details details) {
+void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Symptom symptom) {
   for (auto& [kind, examples] : findings)
     for (Finding& finding : examples) finding.severity = Severity::strict_only;
-  add(error, sentence, std::move(details), Severity::unknown);
+  add(error, sentence, symptom, Severity::unknown);
   metrics["error"] = error;
 }
 

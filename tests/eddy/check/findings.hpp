@@ -12,7 +12,26 @@
 
 namespace eddy {
 
-/// Text that keeps track of the operations it mentions, so that a report can show them in full.
+/// The classes of findings that code outside their checker treats specially.
+enum class Symptom {
+  other,
+  too_little_data,  ///< nothing is wrong, but there was nothing to check
+  unwritten_value,  ///< a read returned a value that nobody wrote
+  missing_value,    ///< a read of a set did not return the value
+  low_sum,          ///< a final read returned less than the adds sum to
+  skipped_message,  ///< a poll skipped the value
+  cycle,            ///< the operations form a cycle; key and value belong to its first step
+};
+
+/// What a finding is about, for the report and the shrinker. Null means "does not apply".
+struct Details {
+  Json key = nullptr;
+  Json value = nullptr;
+  Symptom symptom = Symptom::other;
+};
+
+/// Text that keeps track of the operations, key and value that it mentions, so that a report can
+/// show them in full.
 class Sentence {
   static std::string printable(const Json& value) { return short_json(value); }
   static std::string printable(const Sentence& sentence) { return sentence.text; }
@@ -28,7 +47,7 @@ class Sentence {
   Sentence(std::string words) : text(std::move(words)) {}  // NOLINT: any text is a sentence
   Sentence(const char* words) : text(words) {}             // NOLINT
   /// Formats like fmt::format(): Sentence("{} read {}.", client_of(op), op.value). Prints JSON with
-  /// short_json(), and collects the operations that other sentences mention.
+  /// short_json(), and collects what other sentences mention.
   template <class Arg, class... Args>
   Sentence(fmt::format_string<Printable<Arg>, Printable<Args>...> format, const Arg& arg,
            const Args&... args)
@@ -43,6 +62,7 @@ class Sentence {
   std::string text;
   std::vector<std::int64_t> operations;  ///< their indices, in order of first mention
   Strings nodes;                         ///< the node of each; empty if the history has no nodes
+  Details details;                       ///< the first key and the first value that it mentions
 
  private:
   void add_mentions(const Sentence& other);
@@ -55,6 +75,10 @@ Sentence mention(const Op& op, std::string words);
 
 /// Mentions the operation by its client: "c4 of n0", or "process 3" if the client is unknown.
 Sentence client_of(const Op& op);
+
+/// Mentions a key or a value by short_json().
+Sentence mention_key(const Json& key);
+Sentence mention_value(const Json& value);
 
 /// Ordered by severity.
 enum class Verdict { valid, unknown, invalid };
@@ -95,24 +119,6 @@ enum class Severity {
   invalid,
 };
 
-/// The classes of findings that code outside their checker treats specially.
-enum class Symptom {
-  other,
-  too_little_data,  ///< nothing is wrong, but there was nothing to check
-  unwritten_value,  ///< a read returned a value that nobody wrote
-  missing_value,    ///< a read of a set did not return the value
-  low_sum,          ///< a final read returned less than the adds sum to
-  skipped_message,  ///< a poll skipped the value
-  cycle,            ///< the operations form a cycle; key and value belong to its first step
-};
-
-/// What a finding is about, for the report and the shrinker. Null means "does not apply".
-struct Details {
-  Json key = nullptr;
-  Json value = nullptr;
-  Symptom symptom = Symptom::other;
-};
-
 /// An anomaly that a checker found.
 struct Finding {
   std::string kind;                      ///< "lost", "G1a"
@@ -142,12 +148,12 @@ struct CheckResult {
   Json metrics = Json::object();                              ///< statistics for results.json
   std::string summary = {};  ///< the main metrics, as a line for the terminal
 
-  void add(const std::string& kind, const Sentence& sentence, Details details = {},
+  void add(const std::string& kind, const Sentence& sentence, Symptom symptom = {},
            Severity severity = Severity::invalid);
-  void add_strict_only(const std::string& kind, const Sentence& sentence, Details details = {});
+  void add_strict_only(const std::string& kind, const Sentence& sentence, Symptom symptom = {});
   /// Makes the verdict unknown, for a history on which Maelstrom's checker throws. Sets the metric
   /// "error". Earlier findings become strict-only.
-  void set_unknown(const std::string& error, const Sentence& sentence, Details details = {});
+  void set_unknown(const std::string& error, const Sentence& sentence, Symptom symptom = {});
 
   /// Returns the verdict that follows from the most severe finding.
   Verdict verdict() const;

@@ -20,7 +20,7 @@ class StaleReads {
   bool must_see(const Op& read, std::int64_t written_ns, const std::string& node = "") const;
 
   /// Reports a stale read. In the sentence, the time of the write follows `what`.
-  void add(const Op& read, const Sentence& what, std::int64_t written_ns, Details details = {});
+  void add(const Op& read, const Sentence& what, std::int64_t written_ns);
 
   CheckResult result;
 

@@ -109,7 +109,7 @@ CheckResult check_stats(const History& history, const StatsByF& stats) {
       result.add(stats_check,
                  Sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
                           summarize_errors(history, f)),
-                 {.symptom = Symptom::too_little_data});
+                 Symptom::too_little_data);
   return result;
 }
 

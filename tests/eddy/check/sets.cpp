@@ -90,9 +90,9 @@ class ElementScanner {
 
   void on_present(const Op& invocation, const Op& completion, Element& element) {
     const auto report = [&](const std::string& kind, const Sentence& what, Symptom symptom = {}) {
-      result_.add_strict_only(kind,
-                              Sentence("{} read {}{}", client_of(completion), element.value, what),
-                              {.value = element.value, .symptom = symptom});
+      result_.add_strict_only(
+          kind, Sentence("{} read {}{}", client_of(completion), mention_value(element.value), what),
+          symptom);
     };
     if (!element.added)
       return report("never-" + add_,
@@ -165,8 +165,8 @@ void explain_lost(const Element& element, CheckResult& result) {
           : mention(known, known.node.empty() ? "a node" : known.node) + " had acknowledged it.";
   result.add(finding_kind::lost,
              Sentence("{} did not read value {}, {:.3g} s after {}", client_of(absent),
-                      element.value, delay_s, proof),
-             {.value = element.value, .symptom = Symptom::missing_value});
+                      mention_value(element.value), delay_s, proof),
+             Symptom::missing_value);
 }
 
 /// `add` names the operation that adds an element. The metrics are those of Jepsen, with latencies
@@ -210,7 +210,7 @@ CheckResult check_set_full(const History& history, const std::string& add) {
   if (lost.empty() && stable.empty())
     result.add("nothing-stable",
                "no read began after a value had been acknowledged, so there is nothing to check.",
-               {.symptom = Symptom::too_little_data}, Severity::unknown);
+               Symptom::too_little_data, Severity::unknown);
   return result;
 }
 
@@ -264,9 +264,9 @@ CheckResult check_value_propagation(const History& history, const NetworkInfo& n
           !stale.must_see(invocation, known->time_ns, known->node))
         continue;
       stale.add(invocation,
-                Sentence("did not read value {}, which {} had acknowledged at", known->value,
-                         mention(*known, known->node)),
-                known->time_ns, {.value = known->value});
+                Sentence("did not read value {}, which {} had acknowledged at",
+                         mention_value(known->value), mention(*known, known->node)),
+                known->time_ns);
     }
   }
   return stale.result;

@@ -27,11 +27,9 @@ void find_duplicates(const KafkaLog& log, CheckResult& result) {
   for (const KafkaMessage& message : log.messages) {
     const std::size_t count = message.offsets.size();
     if (count < 2) continue;
-    result.add("duplicate",
-               Sentence("{} has {} offsets, from {} to {}.", message.name(), count,
-                        message.offsets.begin()->first, message.last_offset()) +
-                   sightings_of(message),
-               message.details());
+    result.add("duplicate", Sentence("{} has {} offsets, from {} to {}.", message.name(), count,
+                                     message.offsets.begin()->first, message.last_offset()) +
+                                sightings_of(message));
   }
 }
 
@@ -45,11 +43,9 @@ void find_inconsistent_offsets(const KafkaLog& log, CheckResult& result) {
       values.push_back(message->value);
       sightings += sightings_of(*message);
     }
-    result.add("inconsistent-offsets",
-               Sentence("{} has {} messages at offset {}: {}.", log.name(), values.size(), offset,
-                        values) +
-                   sightings,
-               {log.key, values.back()});
+    result.add("inconsistent-offsets", Sentence("{} has {} messages at offset {}: {}.", log.name(),
+                                                values.size(), offset, values) +
+                                           sightings);
   }
 }
 
@@ -69,8 +65,7 @@ void find_lost_writes(const KafkaLog& log, CheckResult& result) {
         Sentence(
             "{} {} (offset {}), which {} had sent. Polls returned messages up to offset {}.",
             message.polled ? "Maelstrom does not notice that a poll returned" : "no poll returned",
-            message.name(), message.last_offset(), message.sender->client(), last_polled),
-        message.details());
+            message.name(), message.last_offset(), message.sender->client(), last_polled));
   }
 }
 
@@ -93,11 +88,9 @@ Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
   for (const KafkaLog& log : history.logs)
     for (const KafkaMessage& message : log.messages) {
       if (message.polled ? !new_logs.contains(&log) : !message.acknowledged) continue;
-      result.add("unseen",
-                 Sentence("no poll{} returned {}, which {} had sent.",
-                          message.polled ? " but the last" : "", message.name(),
-                          message.sender ? message.sender->client() : "nobody"),
-                 message.details());
+      result.add("unseen", Sentence("no poll{} returned {}, which {} had sent.",
+                                    message.polled ? " but the last" : "", message.name(),
+                                    message.sender ? message.sender->client() : "nobody"));
       counts[log.key] = counts.value(log.key, 0) + 1;
     }
   return counts;
@@ -109,15 +102,11 @@ void find_dirty_reads(const KafkaOp& op, CheckResult& result) {
   bool has_precommitted_read = false;  // reported once per operation
   for (const auto& [message, offset] : op.polls) {
     if (op.ok() && message->send_failed)
-      result.add("G1a",
-                 Sentence("{} polled {}, whose send by {} had failed.", op.client(),
-                          message->name(), message->sender->client()),
-                 message->details());
+      result.add("G1a", Sentence("{} polled {}, whose send by {} had failed.", op.client(),
+                                 message->name(), message->sender->client()));
     if (message->sender == &op && !std::exchange(has_precommitted_read, true))
-      result.add(
-          "precommitted-read",
-          Sentence("{} polled its own {} before it was committed.", op.client(), message->name()),
-          message->details());
+      result.add("precommitted-read", Sentence("{} polled its own {} before it was committed.",
+                                               op.client(), message->name()));
   }
 }
 
@@ -140,19 +129,20 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
   Sentence sentence("{} {} {} (offset {}) right after {} (offset {})", op.client(),
                     what == "poll" ? "polled" : "sent", message.name(), to->first, last->value,
                     from->first);
-  Details details = message.details();
+  Symptom symptom = Symptom::other;
   if (delta > 1) {
     Json skipped = Json::array();
     for (auto slot = std::next(from); slot != to; ++slot)
       skipped.push_back(slot->second.messages.front()->value);
-    if (what == "poll") details = {log.key, skipped.front(), Symptom::skipped_message};
+    sentence.details.value = skipped.front();
+    if (what == "poll") symptom = Symptom::skipped_message;
     sentence += Sentence(" and skipped {}.", skipped);
   } else {
     sentence += ", but offsets must increase.";
   }
   if (last_op != &op) sentence += mention(*last_op->completion, "");
   // Other sends may come between those of a transaction.
-  result.add(kind, sentence, details,
+  result.add(kind, sentence, symptom,
              kind == "int-send-skip" ? Severity::harmless : Severity::invalid);
 }
 
@@ -191,7 +181,7 @@ Sentence unsent_message(const KafkaOp& op, const KafkaRecord& polled) {
   return Sentence(
       "{} polled {} from {}, but nobody is known to have sent message {}. Polls return lists of "
       "[offset, message].",
-      op.client(), record, message->log->name(), message->value);
+      op.client(), record, message->log->name(), mention_value(message->value));
 }
 
 /// Reports why Maelstrom's checker would throw, if it would.
@@ -205,8 +195,7 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
           "far-offsets",
           Sentence("{} has offset {}, and Maelstrom's checker gives up, because it makes a "
                    "table of that length. Count offsets from 0, without large gaps.",
-                   log.name(), last),
-          {.key = log.key});
+                   log.name(), last));
   const auto was_polled = [](const KafkaMessage& message) {
     return message.polled && !message.offsets.empty();
   };
@@ -224,19 +213,17 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
     if (has_acknowledged(*never_polled))
       result.set_unknown(
           "never-polled",
-          start + ", although messages to it had been acknowledged. Maelstrom's checker gives up.",
-          {.key = never_polled->key});
+          start + ", although messages to it had been acknowledged. Maelstrom's checker gives up.");
     else
       result.set_unknown("empty-log", start + ". Leave keys without messages out of the reply.",
-                         {.key = never_polled->key, .symptom = Symptom::too_little_data});
+                         Symptom::too_little_data);
     result.metrics["error"] = "index-out-of-bounds";
     return;
   }
   for (const KafkaOp& op : history.ops)
     for (const auto& [message, offset] : op.polls)
       if (!message->sender)
-        return result.set_unknown("no-writer-of-value", unsent_message(op, {message, offset}),
-                                  message->details());
+        return result.set_unknown("no-writer-of-value", unsent_message(op, {message, offset}));
 }
 
 // Errors that only --strict reports. --------------------------------------------------------------
@@ -250,18 +237,14 @@ void find_invalid_polls(const KafkaOp& op, CheckResult& result) {
         finding_kind::mismatched_reply,
         Sentence("{} received the keys {}, which it had not requested.", op.client(), *keys));
   for (const KafkaLog* log : op.null_polls)
-    result.add_strict_only(
-        "null-list", Sentence("{} polled null instead of a list for {}.", op.client(), log->name()),
-        {.key = log->key});
+    result.add_strict_only("null-list", Sentence("{} polled null instead of a list for {}.",
+                                                 op.client(), log->name()));
   for (const auto& [message, offset] : op.polls) {
     if (!message->sender)
-      result.add_strict_only("never-sent", unsent_message(op, {message, offset}),
-                             message->details());
+      result.add_strict_only("never-sent", unsent_message(op, {message, offset}));
     if (offset.value_or(0) < 0)
-      result.add_strict_only(
-          "negative-offset",
-          Sentence("{} polled {} at offset {}.", op.client(), message->name(), *offset),
-          message->details());
+      result.add_strict_only("negative-offset", Sentence("{} polled {} at offset {}.", op.client(),
+                                                         message->name(), *offset));
   }
 }
 
@@ -289,8 +272,7 @@ void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
           "late-insert",
           Sentence(
               "{} sent {}, which got offset {}, although {} had already polled up to offset {}.",
-              op->client(), message->name(), *offset, polled.op->client(), polled.offset),
-          message->details());
+              op->client(), message->name(), *offset, polled.op->client(), polled.offset));
     }
   }
 }
@@ -318,17 +300,14 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
       if (all_known && (!highest.contains(key) || offset > highest[key]))
         result.add_strict_only(
             "never-committed",
-            Sentence(
-                "{} got {} as the committed offset of key {}, although nobody had committed it.",
-                op->client(), offset, abbreviate(key)),
-            {.key = key});
+            Sentence("{} got {} as the committed offset of {}, although nobody had committed it.",
+                     op->client(), offset, mention_log(key)));
     for (const KafkaLog* log : op->assigned)
       if (own.contains(log) && !returned->contains(log->key))
         result.add_strict_only(
             "forgotten-commit",
             Sentence("{} got no committed offset of {}, although it had committed one.",
-                     op->client(), log->name()),
-            {.key = log->key});
+                     op->client(), log->name()));
   }
 }
 
@@ -357,7 +336,6 @@ TxnGraph build_graph(const KafkaHistory& history) {
 void add_cycle(const KafkaHistory& history, const std::vector<Dependency>& cycle,
                CheckResult& result) {
   Sentence sentence;
-  Details details;
   for (const Dependency& step : cycle) {
     const KafkaOp& op = history.ops[step.from];
     const KafkaOp& next = history.ops[step.to];
@@ -366,13 +344,12 @@ void add_cycle(const KafkaHistory& history, const std::vector<Dependency>& cycle
           next.polls, [&](const auto& each) { return each.message->sender == &op; });
       sentence += Sentence("{} sent {}, which {} polled; ", op.client(), polled->message->name(),
                            next.client());
-      if (&step == &cycle.front()) details = polled->message->details();
     } else {
       sentence += Sentence("{} had ended before {} began; ", op.client(), next.client());
     }
   }
-  details.symptom = Symptom::cycle;
-  result.add(cycle_name(cycle), sentence + "no order of the operations allows this.", details);
+  result.add(cycle_name(cycle), sentence + "no order of the operations allows this.",
+             Symptom::cycle);
 }
 
 /// Finds dependency cycles between operations.
@@ -382,7 +359,7 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
     result.add("empty-transaction-graph",
                "no operation began after another one or polled its message, so there is nothing to "
                "check.",
-               {.symptom = Symptom::too_little_data});
+               Symptom::too_little_data);
   const std::vector<int> groups =
       strong_components(graph.digraph, {Phenomenon::g1c, Order::realtime});
   std::set<int> reported;  // groups of operations that precede each other
@@ -452,9 +429,9 @@ CheckResult check_poll_propagation(const History& history, const NetworkInfo& ne
         !stale.must_see(*lag.poll->invocation, lag.known_since_ns))
       continue;
     stale.add(*lag.poll->invocation,
-              Sentence("polled nothing from key {}, where a new message had been waiting since",
-                       abbreviate(lag.key)),
-              lag.known_since_ns, {.key = lag.key});
+              Sentence("polled nothing from {}, where a new message had been waiting since",
+                       mention_log(lag.key)),
+              lag.known_since_ns);
   }
   return stale.result;
 }

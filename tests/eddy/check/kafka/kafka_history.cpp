@@ -125,12 +125,14 @@ Offsets reached_offsets(const KafkaOp& op) {
 
 }  // namespace
 
-std::string KafkaMessage::name() const {
-  return fmt::format("message {} of {}", short_json(value), log->name());
+Sentence KafkaMessage::name() const {
+  return Sentence("message {} of {}", mention_value(value), log->name());
 }
 
-Details KafkaMessage::details() const {
-  return {log->key, value};
+Sentence mention_log(const std::string& key) {
+  Sentence sentence = "key " + abbreviate(key);
+  sentence.details.key = key;
+  return sentence;
 }
 
 KafkaHistory read_kafka_history(const History& history) {

@@ -21,6 +21,9 @@ struct KeyOrder {
   }
 };
 
+/// Mentions a log: "key 3".
+Sentence mention_log(const std::string& key);
+
 /// An offset for each key.
 using Offsets = std::map<std::string, std::int64_t, KeyOrder>;
 
@@ -45,8 +48,7 @@ struct KafkaMessage {
   bool polled = false;  ///< a successful poll returned it
 
   std::int64_t last_offset() const { return offsets.rbegin()->first; }
-  std::string name() const;  ///< "message 7 of key 3"
-  Details details() const;
+  Sentence name() const;  ///< "message 7 of key 3"
 };
 
 /// The log of one key.
@@ -60,7 +62,7 @@ struct KafkaLog {
   std::deque<KafkaMessage> messages = {};   ///< in the order in which the history mentions them
   std::map<std::int64_t, Slot> slots = {};  ///< by offset
 
-  std::string name() const { return "key " + abbreviate(key); }
+  Sentence name() const { return mention_log(key); }
 };
 
 /// A message as an operation sent or polled it.

@@ -41,8 +41,9 @@ class KeyChecker {
       if (found.verdict == Verdict::unknown)
         throw CheckerError("too-many-orders", "too many operations were in flight at once");
     } catch (const CheckerError& error) {
-      result.add(error.code, Sentence("key {} cannot be checked: {}.", key_, error.sentence),
-                 {.key = key_}, Severity::unknown);
+      result.add(error.code,
+                 Sentence("key {} cannot be checked: {}.", mention_key(key_), error.sentence),
+                 Symptom::other, Severity::unknown);
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
     if (has_ignored_reply_) check_strictly(result);
@@ -56,13 +57,12 @@ class KeyChecker {
     strict.ops_ = ops_;
     const LinearizabilityResult found = strict.search();
     if (found.verdict == Verdict::invalid)
-      result.add_strict_only("missing-key", strict.describe(found), {.key = key_});
+      result.add_strict_only("missing-key", strict.describe(found));
     if (found.verdict == Verdict::unknown)
       result.add_strict_only("missing-key-unknown",
                              Sentence("the replies that key {} has no value cannot be checked: too "
                                       "many operations were in flight at once.",
-                                      key_),
-                             {.key = key_});
+                                      mention_key(key_)));
   }
 
   LinearizabilityResult search() {
@@ -148,7 +148,7 @@ class KeyChecker {
     if (op.type == OpType::fail) seen = "was told that there is no";
     Sentence sentence(
         "{} {} key {}, but no order of the operations allows that: the key held {} by then.",
-        client_of(op), seen, key_, join(held, " or "));
+        client_of(op), seen, mention_key(key_), join(held, " or "));
     if (const Op* const previous = previous_ok(op)) sentence += mention(*previous, "");
     return sentence;
   }
@@ -165,7 +165,7 @@ class KeyChecker {
       for (const auto& step : order)
         steps.push_back({operations_[step.op].call, values_.value(step.value)});
     }
-    result.add("not-linearizable", describe(found), {.key = key_});
+    result.add("not-linearizable", describe(found));
     return {{"key", key_},
             {"valid", false},
             {"op", op.index},
@@ -227,9 +227,9 @@ void check_final_keys(const FinalReads& reads, CheckResult& result) {
       result.add(
           finding_kind::lost,
           Sentence("{} did not find key {} at the end, although {} had acknowledged it at {}.",
-                   client_of(*read), write->first, mention(*write->second, write->second->node),
-                   format_seconds(write->second->time_ns)),
-          {.key = write->first});
+                   client_of(*read), mention_key(write->first),
+                   mention(*write->second, write->second->node),
+                   format_seconds(write->second->time_ns)));
   }
 }
 

@@ -51,7 +51,7 @@ TEST_CASE("values of different types have no order, and neither have objects") {
 
 TEST_CASE("all findings are counted, and the first ones listed") {
   CheckResult result;
-  for (int i = 0; i < 11; ++i) result.add("b", "sentence " + std::to_string(i), {.value = i});
+  for (int i = 0; i < 11; ++i) result.add("b", "sentence " + mention_value(i));
   Op op;
   op.index = 7;
   op.node = "n0";

@@ -12,17 +12,6 @@
 namespace eddy {
 namespace {
 
-/// Adds a read of a version that no transaction should see. `why` follows "which c4 wrote".
-void add_dirty_read(const TxnHistory& history, const std::string& anomaly, const Txn& reader,
-                    int version, const Txn& writer, const std::string& why,
-                    AnomalyCollector& collector) {
-  collector.add(
-      anomaly,
-      Sentence("{} read {} from key {}, which {} {}{}", reader.client(), history.value_of(version),
-               history.key_of(version), writer.client(), history.write_verb(), why),
-      history.details_of(version));
-}
-
 /// G1a: a successful transaction read what a failed one wrote.
 void find_reads_of_failed_writes(const TxnHistory& history, AnomalyCollector& collector) {
   std::unordered_map<int, const Txn*> writers;  // by version
@@ -39,8 +28,9 @@ void find_reads_of_failed_writes(const TxnHistory& history, AnomalyCollector& co
         const auto writer = writers.find(version);
         if (writer == writers.end()) continue;
         if (history.has_lists && !reported.insert(version).second) continue;
-        add_dirty_read(history, "G1a", txn, version, *writer->second,
-                       " in a transaction that failed.", collector);
+        collector.add("G1a", Sentence("{}, which {} {} in a transaction that failed.",
+                                      history.read_text(txn, version), writer->second->client(),
+                                      history.write_verb()));
       }
     }
   }
@@ -70,10 +60,11 @@ void find_intermediate_reads(const TxnHistory& history, AnomalyCollector& collec
       if (read.is_write || history.is_initial(read.version)) continue;
       const auto writer = overwriters.find(read.version);
       if (writer == overwriters.end() || writer->second.second == txn.completion) continue;
-      add_dirty_read(history, "G1b", txn, read.version, *writer->second.first,
-                     history.has_lists ? " before another element in the same transaction."
-                                       : " and replaced in the same transaction.",
-                     collector);
+      const char* const how =
+          history.has_lists ? "appended before another element" : "wrote and replaced";
+      collector.add("G1b", Sentence("{}, which {} {} in the same transaction.",
+                                    history.read_text(txn, read.version),
+                                    writer->second.first->client(), how));
     }
   }
 }
@@ -107,9 +98,8 @@ void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
     collector.add("lost-update",
                   Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
                            "each other's writes: those of {}.",
-                           txns.size(), history.value_of(version), history.key_of(version),
-                           history.write_verb(), names),
-                  history.details_of(version));
+                           txns.size(), history.value_text(version), history.key_text(version),
+                           history.write_verb(), names));
   }
 }
 
@@ -124,49 +114,40 @@ void find_internal_nulls(const TxnHistory& history, AnomalyCollector& collector)
         collector.result.add_strict_only(
             "internal-null",
             Sentence("{} read null and then the value {} of key {}.", txn.client(),
-                     history.value_of(micro_op.version), history.key_of(micro_op.version)),
-            history.details_of(micro_op.version));
+                     history.value_text(micro_op.version), history.key_text(micro_op.version)));
       null_before = micro_op.is_null;
     }
   }
 }
 
-/// Why one transaction precedes another one.
-struct StepReason {
-  std::string before;  ///< words between the names of the two transactions
-  std::string after;   ///< words after the second name
-  Details details = {};
-};
-
-StepReason reason_of(const TxnHistory& history, const VersionOrder& order, const Dependency& step) {
-  if (step.type == EdgeType::process) return {" ran before ", " in the same process"};
-  if (step.type == EdgeType::realtime) return {" had ended before ", " began"};
-
-  // Find the versions that create the dependency.
+/// Returns the version that the first transaction of a data dependency accessed, and the one that
+/// the second did.
+std::pair<int, int> versions_of(const TxnHistory& history, const VersionOrder& order,
+                                const Dependency& step) {
   const Txn& from = history.txns[step.from];
   const Txn& to = history.txns[step.to];
   const bool is_wr = step.type == EdgeType::wr;
-  const bool is_rw = step.type == EdgeType::rw;
-  const auto is_reason = [&](int first, int second) {
-    if (is_wr) return first == second;
-    const std::vector<int>& next = order.next[first];
-    return history.key_number(first) == history.key_number(second) && contains(next, second);
-  };
-  for (const int first : is_rw ? from.reads : from.writes) {
-    for (const int second : is_wr ? to.reads : to.writes) {
-      if (!is_reason(first, second)) continue;
-      const Details details = history.details_of(first);
-      const std::string before =
-          fmt::format(" {} {} {} key {}", is_rw ? "read" : history.write_verb(),
-                      short_json(details.value), is_rw ? "from" : "to", short_json(details.key));
-      if (is_wr)
-        return {before + ", which ", step.from == step.to ? " had read before" : " read", details};
-      const std::string next = short_json(history.value_of(second));
-      if (history.has_lists) return {before + ", after which ", " appended " + next, details};
-      return {before + ", which ", " replaced by " + next, details};
-    }
-  }
+  for (const int first : step.type == EdgeType::rw ? from.reads : from.writes)
+    for (const int second : is_wr ? to.reads : to.writes)
+      if (is_wr ? first == second : contains(order.next[first], second)) return {first, second};
   throw std::logic_error("a dependency without versions that explain it");
+}
+
+/// Says why one transaction precedes another. `from` and `to` are their names.
+Sentence explain_step(const TxnHistory& history, const VersionOrder& order, const Dependency& step,
+                      const Sentence& from, const Sentence& to) {
+  if (step.type == EdgeType::process) return from + " ran before " + to + " in the same process";
+  if (step.type == EdgeType::realtime) return from + " had ended before " + to + " began";
+  const auto [first, second] = versions_of(history, order, step);
+  const bool is_read = step.type == EdgeType::rw;
+  const Sentence access("{} {} {} {} key {}", from, is_read ? "read" : history.write_verb(),
+                        history.value_text(first), is_read ? "from" : "to",
+                        history.key_text(first));
+  if (step.type == EdgeType::wr)
+    return access + ", which " + to + (step.from == step.to ? " had read before" : " read");
+  if (history.has_lists)
+    return access + ", after which " + to + " appended " + history.value_text(second);
+  return access + ", which " + to + " replaced by " + history.value_text(second);
 }
 
 /// Names the transactions T1, T2, ..., starting with the first to complete, and explains each step.
@@ -179,23 +160,20 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
   const auto full_name = [&](std::size_t i) {
     return Sentence("{} ({})", name(i), history.txns[steps[i].from].client());
   };
-  Details details;
   Sentence sentence;
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    const StepReason reason = reason_of(history, order, steps[i]);
-    if (i == 0) details = {reason.details.key, reason.details.value, Symptom::cycle};
     if (i >= max_steps_in_words) {
       sentence += mention(*history.txns[steps[i].from].invocation, "");
       continue;
     }
     const bool is_last = i + 1 == steps.size();
     if (i > 0) sentence += is_last ? ", and " : ", ";
-    sentence += (i == 0 ? full_name(0) : name(i)) + reason.before +
-                (is_last ? name(0) : full_name(i + 1)) + reason.after;
+    sentence += explain_step(history, order, steps[i], i == 0 ? full_name(0) : name(i),
+                             is_last ? name(0) : full_name(i + 1));
   }
   if (steps.size() > max_steps_in_words) sentence += ", and so on back to T1";
   collector.result.add(cycle_name(steps), sentence + ". No order of the transactions allows this.",
-                       details);
+                       Symptom::cycle);
 }
 
 }  // namespace
@@ -293,8 +271,8 @@ std::vector<CycleClass> AnomalyCollector::cycle_classes() const {
   return classes;
 }
 
-void AnomalyCollector::add(const std::string& anomaly, const Sentence& sentence, Details details) {
-  if (forbids(anomaly)) result.add(anomaly, sentence, std::move(details));
+void AnomalyCollector::add(const std::string& anomaly, const Sentence& sentence) {
+  if (forbids(anomaly)) result.add(anomaly, sentence);
 }
 
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
@@ -320,19 +298,10 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
     result.add("empty-transaction-graph",
                std::string("no transaction depends on another one, so there is nothing to check.") +
                    (history.has_lists ? "" : " Maelstrom calls such a history invalid."),
-               {.symptom = Symptom::too_little_data},
-               history.has_lists ? Severity::unknown : Severity::invalid);
+               Symptom::too_little_data, history.has_lists ? Severity::unknown : Severity::invalid);
   }
   if (result.verdict() != Verdict::valid) result.metrics["anomaly-types"] = result.kinds();
   return result;
-}
-
-Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version) {
-  const std::string key = short_json(history.key_of(version));
-  const std::string value = short_json(history.value_of(version));
-  if (history.has_lists && !history.is_initial(version))
-    return Sentence("{} read key {} up to {}", txn.client(), key, value);
-  return Sentence("{} read {} from key {}", txn.client(), value, key);
 }
 
 }  // namespace eddy

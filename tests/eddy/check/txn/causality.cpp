@@ -189,13 +189,18 @@ class CausalityChecker {
         const int writer = writer_[version];
         if (writer == no_txn || writer == reader || txn_of(writer).ok()) continue;
         if (component[writer] == component[reader] && reported.insert(component[reader]).second)
-          collector_.add("causality",
-                         Sentence("{}, although in causal order {} {} it only later.",
-                                  read_sentence(history_, txn_of(reader), version),
-                                  txn_of(writer).client(), history_.write_verb()),
-                         history_.details_of(version));
+          collector_.add("causality", Sentence("{}, although in causal order {} {} it only later.",
+                                               read_text(reader, version), txn_of(writer).client(),
+                                               history_.write_verb()));
       }
     }
+  }
+
+  Sentence read_text(int reader, int version) const {
+    if (!history_.has_lists || history_.is_initial(version))
+      return history_.read_text(txn_of(reader), version);
+    return Sentence("{} read key {} up to {}", txn_of(reader).client(), history_.key_text(version),
+                    history_.value_text(version));
   }
 
   void report(const Constraint& constraint) {
@@ -203,10 +208,9 @@ class CausalityChecker {
     const std::string missing = history_.has_lists ? " without " + value : "";
     collector_.add("causality",
                    Sentence("{}{}, although in causal order {} had already {} {} there.",
-                            read_sentence(history_, txn_of(constraint.reader), constraint.version),
-                            missing, txn_of(writer_[constraint.earlier]).client(),
-                            history_.has_lists ? "appended" : "written", value),
-                   history_.details_of(constraint.version));
+                            read_text(constraint.reader, constraint.version), missing,
+                            txn_of(writer_[constraint.earlier]).client(),
+                            history_.has_lists ? "appended" : "written", value));
   }
 
   const TxnHistory& history_;

@@ -114,7 +114,7 @@ class ListChecker {
   Sentence read_text(const Txn& txn, const MicroOp& read) const {
     return Sentence("{} read {} from key {}", txn.client(),
                     read.is_null ? "null" : short_json(history_.list_of(read.elements)),
-                    history_.key_of(read.version));
+                    history_.key_text(read.version));
   }
 
   /// `dirty-update`: an ok transaction appended to a list that had an element of a failed one.
@@ -134,13 +134,12 @@ class ListChecker {
                        history_.key_of(element), history_.value_of(element)));
         if (writer->second->failed()) dirty = element;
         if (dirty < 0 || !writer->second->ok()) continue;
-        collector_.add(
-            "dirty-update",
-            Sentence("{} appended {} to key {} after {}, which {} appended in a "
-                     "transaction that failed.",
-                     writer->second->client(), history_.value_of(element), history_.key_of(element),
-                     history_.value_of(dirty), writers[dirty]->client()),
-            history_.details_of(dirty));
+        collector_.add("dirty-update",
+                       Sentence("{} appended {} to key {} after {}, which {} appended in a "
+                                "transaction that failed.",
+                                writer->second->client(), history_.value_text(element),
+                                history_.key_text(element), history_.value_text(dirty),
+                                writers[dirty]->client()));
         dirty = -1;
       }
     }
@@ -154,8 +153,7 @@ class ListChecker {
     if (!incompatible_keys_.insert(key).second) return;
     collector_.add("incompatible-order",
                    Sentence("{}, which is not a prefix of {}, another list that was read.",
-                            read_text(txn, read), history_.list_of(longest)),
-                   {.key = history_.key_of(read.version)});
+                            read_text(txn, read), history_.list_of(longest)));
   }
 
   /// `duplicate-elements`: a list contains an element twice.
@@ -170,8 +168,7 @@ class ListChecker {
     for (const int element : repeated) compare_values(first, history_.value_of(element));
     collector_.add("duplicate-elements",
                    Sentence("{}, which has {} more than once, though it was appended once.",
-                            read_text(txn, read), first),
-                   history_.details_of(repeated[0]));
+                            read_text(txn, read), mention_value(first)));
   }
 
   /// `future-read`: a transaction read what it appends later.
@@ -183,8 +180,7 @@ class ListChecker {
         if (!later.contains(element)) continue;
         return collector_.add("future-read",
                               Sentence("{}, which has {} before the transaction itself appends it.",
-                                       read_text(txn, micro_op), history_.value_of(element)),
-                              history_.details_of(element));
+                                       read_text(txn, micro_op), history_.value_text(element)));
       }
     }
   }
@@ -211,11 +207,9 @@ class ListChecker {
                                                            expected.end.rend(), list.rbegin());
       if (!fits)
         return collector_.add(
-            "internal",
-            Sentence("{}, but after its own reads and appends the list should {} {}.",
-                     read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
-                     history_.list_of(expected.end)),
-            {.key = history_.key_of(micro_op.version)});
+            "internal", Sentence("{}, but after its own reads and appends the list should {} {}.",
+                                 read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
+                                 history_.list_of(expected.end)));
       expected = {list, !micro_op.is_null, micro_op.is_null};
     }
   }
@@ -235,8 +229,7 @@ class ListChecker {
           "forgotten-element",
           Sentence("{} read a list from key {} that lacks {}, though the process had already read "
                    "or appended it.",
-                   txn.client(), history_.key_of(read.version), history_.value_of(*missing)),
-          history_.details_of(*missing));
+                   txn.client(), history_.key_text(read.version), history_.value_text(*missing)));
     }
     for (const MicroOp& micro_op : txn.completed) {
       std::set<int>& elements = known[history_.key_number(micro_op.version)];

@@ -79,10 +79,8 @@ void find_internal(const TxnHistory& history, const Txn& txn, AnomalyCollector& 
       continue;
     return collector.add(
         "internal",
-        Sentence("{} right after it had {} {} there.",
-                 read_sentence(history, txn, micro_op.version),
-                 before.is_write ? "written" : "read", history.value_of(before.version)),
-        history.details_of(micro_op.version));
+        Sentence("{} right after it had {} {} there.", history.read_text(txn, micro_op.version),
+                 before.is_write ? "written" : "read", history.value_text(before.version)));
   }
 }
 
@@ -100,16 +98,13 @@ void find_unwritten_reads(const TxnHistory& history, CheckResult& result) {
       if (is_write || is_null) continue;
       const std::set<const Txn*>& by = writers[version];
       if (by.empty()) {
-        result.add_strict_only(
-            "garbage-read",
-            Sentence("{}, which no transaction is known to have written.",
-                     read_sentence(history, txn, version)),
-            {history.key_of(version), history.value_of(version), Symptom::unwritten_value});
+        result.add_strict_only("garbage-read",
+                               Sentence("{}, which no transaction is known to have written.",
+                                        history.read_text(txn, version)),
+                               Symptom::unwritten_value);
       } else if (by.size() == 1 && by.contains(&txn) && !written.contains(version)) {
         result.add_strict_only(
-            "future-read",
-            read_sentence(history, txn, version) + ", which it wrote itself only later.",
-            history.details_of(version));
+            "future-read", history.read_text(txn, version) + ", which it wrote itself only later.");
       }
     }
   }
@@ -124,10 +119,8 @@ void find_forgotten_keys(const TxnHistory& history, CheckResult& result) {
     for (const int read : txn.reads)
       if (history.is_initial(read) && known.contains(history.key_number(read)))
         result.add_strict_only(
-            "forgotten-key",
-            read_sentence(history, txn, read) +
-                ", though the process had already read or written a value there.",
-            {.key = history.key_of(read)});
+            "forgotten-key", history.read_text(txn, read) +
+                                 ", though the process had already read or written a value there.");
     for (const MicroOp& micro_op : txn.completed)
       if (!history.is_initial(micro_op.version)) known.insert(history.key_number(micro_op.version));
   }
@@ -159,13 +152,10 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
   for (const Txn& txn : txns.txns)
     if (txn.ok()) find_internal(txns, txn, collector);
   for (const std::vector<int>& versions : order.cyclic) {
-    const Json values = txns.list_of(versions);
-    const Json& key = txns.key_of(versions.front());
     collector.add("cyclic-versions",
                   Sentence("key {} cannot have had the values {} in any order: each was read by a "
                            "transaction that then wrote another one.",
-                           key, values),
-                  {key, values.back()});
+                           txns.key_text(versions.front()), txns.list_of(versions)));
   }
   find_unwritten_reads(txns, collector.result);
   find_forgotten_keys(txns, collector.result);
@@ -189,9 +179,8 @@ void find_overwrite(const Op& read, const Json& key, const Json& value,
     return result.add(
         finding_kind::lost,
         Sentence("{} read {} from key {} at the end, although {} had overwritten it with {}.",
-                 client_of(read), value, key, mention(use.last_write->completion, node),
-                 use.last_written),
-        {.key = key});
+                 client_of(read), value, mention_key(key),
+                 mention(use.last_write->completion, node), use.last_written));
   }
 }
 
@@ -222,28 +211,25 @@ void check_final_registers(const FinalReads& reads, CheckResult& result) {
       const Json& key = step[1];
       const Json& value = step[2];
       if (value.is_null() && proofs.contains(key))
-        result.add(finding_kind::lost,
-                   Sentence("{} read null from key {} at the end, although {}.", client_of(read),
-                            key, proofs[key]),
-                   {.key = key});
+        result.add(finding_kind::lost, Sentence("{} read null from key {} at the end, although {}.",
+                                                client_of(read), mention_key(key), proofs[key]));
       find_overwrite(read, key, value, uses[key], result);
       const auto& [first, other] = first_reads.try_emplace(key, &read, value).first->second;
       if (value != other)
         result.add("diverged",
                    Sentence("{} read {} from key {} at the end, but {} read {}.", client_of(read),
-                            value, key, client_of(*first), other),
-                   {.key = key});
+                            value, mention_key(key), client_of(*first), other));
     }
 }
 
 /// While all nodes are connected, no read may return null 5 s after a write to the key.
 CheckResult check_register_propagation(const History& history, const NetworkInfo& network) {
   StaleReads stale(history, network, 5s, 5s);
-  std::map<std::string, std::int64_t> written_ns;  // by key: when its first write was acknowledged
+  std::map<Json, std::int64_t> written_ns;  // by key: when its first write was acknowledged
   for (const auto& [invocation, completion] : completed_ops(history)) {
     if (completion.type != OpType::ok) continue;
     for (const Json& micro_op : completion.value) {
-      const std::string key = dump_json(micro_op[1]);
+      const Json& key = micro_op[1];
       if (micro_op[0] != "r") {
         written_ns.emplace(key, completion.time_ns);
         continue;
@@ -251,8 +237,9 @@ CheckResult check_register_propagation(const History& history, const NetworkInfo
       const auto written = written_ns.find(key);
       if (!micro_op[2].is_null() || written == written_ns.end()) continue;
       if (stale.must_see(invocation, written->second))
-        stale.add(invocation, Sentence("read null from key {}, which had been written at", key),
-                  written->second, {.key = micro_op[1]});
+        stale.add(invocation,
+                  Sentence("read null from key {}, which had been written at", mention_key(key)),
+                  written->second);
     }
   }
   return stale.result;

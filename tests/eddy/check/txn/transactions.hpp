@@ -61,7 +61,12 @@ struct TxnHistory {
   bool is_initial(int version) const { return versions[version].value == null_; }
   const Json& key_of(int version) const { return keys.value(key_number(version)); }
   const Json& value_of(int version) const { return values.value(versions[version].value); }
-  Details details_of(int version) const { return {key_of(version), value_of(version)}; }
+  Sentence key_text(int version) const { return mention_key(key_of(version)); }
+  Sentence value_text(int version) const { return mention_value(value_of(version)); }
+  /// Returns "c4 of n0 read 5 from key 9".
+  Sentence read_text(const Txn& txn, int version) const {
+    return Sentence("{} read {} from key {}", txn.client(), value_text(version), key_text(version));
+  }
   const char* write_verb() const { return has_lists ? "appended" : "wrote"; }
   Json list_of(const std::vector<int>& some) const {
     Json list = Json::array();
@@ -133,7 +138,7 @@ class AnomalyCollector {
   std::vector<CycleClass> cycle_classes() const;
 
   /// Adds an anomaly if one of the models forbids it.
-  void add(const std::string& anomaly, const Sentence& sentence, Details details);
+  void add(const std::string& anomaly, const Sentence& sentence);
 
   CheckResult result;
 
@@ -148,8 +153,5 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
 
 /// Finds reads that no causally consistent store can return.
 void find_causality_violations(const TxnHistory& history, AnomalyCollector& collector);
-
-/// Returns "c4 of n0 read 5 from key 9", or "c4 of n0 read key 9 up to 5" for lists.
-Sentence read_sentence(const TxnHistory& history, const Txn& txn, int version);
 
 }  // namespace eddy
