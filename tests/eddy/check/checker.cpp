@@ -60,9 +60,7 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
   } catch (const CheckerError& error) {
     result.set_unknown(error.code,
                        error.sentence + ". Maelstrom's checker fails on such a history.");
-  } catch (const std::runtime_error&) {
-    throw;  // the history is malformed, or a custom checker was interrupted
-  } catch (const std::exception& error) {
+  } catch (const CheckerFailed& error) {
     result.set_unknown("checker-failed",
                        Sentence("the {} checker failed: {}", checker.name, error.what()));
   }

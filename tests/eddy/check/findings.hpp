@@ -175,4 +175,9 @@ struct CheckerError : std::runtime_error {
   Sentence sentence;  ///< without a final period
 };
 
+/// Thrown by a checker that cannot do its work, whatever the history. Also means "unknown".
+struct CheckerFailed : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 }  // namespace eddy

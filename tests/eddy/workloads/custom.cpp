@@ -232,12 +232,12 @@ CheckResult check_with(const std::string& file, const History& history) {
   if (!failure.empty()) {
     lines.resize(std::min<std::size_t>(lines.size(), 10));
     for (std::string& line : lines) line = "\nit printed: " + abbreviate(line);
-    throw std::invalid_argument(failure + join(lines, ""));
+    throw CheckerFailed(failure + join(lines, ""));
   }
   CheckResult result;
   for (const std::string& line : lines) {
     if (line.starts_with('{') && Json::accept(line))
-      throw std::invalid_argument(
+      throw CheckerFailed(
           fmt::format("`{} check` printed JSON: {}. It must read a history, and print a line of "
                       "text for each anomaly and nothing else",
                       file, abbreviate(line)));

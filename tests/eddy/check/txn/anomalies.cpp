@@ -242,8 +242,8 @@ AnomalyCollector::AnomalyCollector(const CheckOptions& options) {
   for (const std::string& name : options.consistency_models) {
     const auto model = std::ranges::find(consistency_models(), name, &ConsistencyModel::name);
     if (model == consistency_models().end())
-      throw std::invalid_argument(fmt::format("unknown consistency model '{}'; known: {}", name,
-                                              join(consistency_model_names(), ", ")));
+      throw CheckerFailed(fmt::format("unknown consistency model '{}'; known: {}", name,
+                                      join(consistency_model_names(), ", ")));
     models_.push_back(*model);
   }
 }

@@ -129,7 +129,7 @@ const std::vector<ConsistencyModel>& consistency_models();
 /// Collects the anomalies that the requested models forbid.
 class AnomalyCollector {
  public:
-  /// Throws std::invalid_argument for an unknown model.
+  /// Throws CheckerFailed for an unknown model.
   explicit AnomalyCollector(const CheckOptions& options);
 
   /// Whether one of the models forbids the anomaly. Does not apply to cycles.
