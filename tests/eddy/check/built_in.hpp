@@ -17,11 +17,4 @@ Checker lin_kv_checker();
 Checker rw_register_checker();
 Checker list_append_checker();
 
-/// Returns the element at index floor(q * size), or the last one. `sorted` must not be empty.
-template <class T>
-T quantile(const std::vector<T>& sorted, double q) {
-  const auto index = static_cast<std::size_t>(q * static_cast<double>(sorted.size()));
-  return sorted[std::min(index, sorted.size() - 1)];
-}
-
 }  // namespace eddy

@@ -105,4 +105,11 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
 /// length and then by element. Throws CheckerError for objects and for values of different types.
 int compare_values(const Json& a, const Json& b);
 
+/// Returns the element at index floor(q * size), or the last one. `sorted` must not be empty.
+template <class T>
+T quantile(const std::vector<T>& sorted, double q) {
+  const auto index = static_cast<std::size_t>(q * static_cast<double>(sorted.size()));
+  return sorted[std::min(index, sorted.size() - 1)];
+}
+
 }  // namespace eddy

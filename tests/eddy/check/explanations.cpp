@@ -133,7 +133,6 @@ std::vector<Explanation> explain(const History& history, const Results& results)
     for (const std::int64_t index : std::set(each.operations.begin(), each.operations.end())) {
       const Op& op = *find_op(history, index);
       ops.push_back(operation_at(history, pairs, &op - history.data()));
-      if (!each.time_ns) each.time_ns = op.time_ns;
       if (ops.size() <= max_evidence)
         each.evidence.push_back(format_seconds(op.time_ns) + ": " + describe_operation(ops.back()));
     }

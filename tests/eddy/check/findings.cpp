@@ -52,13 +52,13 @@ Json to_json(const Finding& finding) {
   Json json = {{"kind", finding.kind},
                {"operations", finding.operations},
                {"nodes", finding.nodes},
-               {"text", finding.text}};
+               {"text", finding.text},
+               {"count", finding.count}};
   const auto& [key, value, symptom] = finding.details;
   if (!key.is_null()) json["key"] = key;
   if (!value.is_null()) json["value"] = value;
   if (symptom == Symptom::cycle) json["cycle"] = true;
   if (finding.is_strict_only()) json["strict-only"] = true;
-  if (finding.count > 1) json["more"] = finding.count - 1;
   return json;
 }
 

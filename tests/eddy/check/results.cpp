@@ -4,7 +4,6 @@
 #include <functional>
 #include <utility>
 
-#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/explanations.hpp"
 
 namespace eddy {
@@ -18,23 +17,11 @@ bool is_refusal(const Op& op) {
          std::ranges::any_of(refusals, std::bind_front(&Op::has_error, &op));
 }
 
-/// {"valid", "count", "ok-count", "fail-count", "info-count"}, as in Jepsen.
-Json counts_json(const OperationStats& stats, bool valid) {
-  return {{"valid", valid},
-          {"count", stats.count()},
-          {"ok-count", stats.ok},
-          {"fail-count", stats.fail},
-          {"info-count", stats.info}};
-}
-
 Json explanation_json(const Explanation& explanation) {
   Json json = to_json(explanation);
-  for (const char* const name : {"more", "strict-only"}) json.erase(name);
-  json.update({{"part", explanation.source},
-               {"count", explanation.count},
-               {"time", explanation.time_ns ? Json(*explanation.time_ns) : Json()},
-               {"evidence", explanation.evidence},
-               {"circumstances", explanation.active_faults}});
+  json.erase("strict-only");  // it is part of the explanation, whatever its severity
+  json["part"] = explanation.source;
+  json["circumstances"] = explanation.active_faults;
   if (!explanation.cause.empty()) json["cause"] = explanation.cause;
   return json;
 }
@@ -50,27 +37,20 @@ void promote_strict_findings(CheckResult& result) {
 
 StatsByF operation_stats(const Checker& checker, const History& history) {
   StatsByF by_f;
-  std::map<std::string, std::vector<double>> latencies_ms;
-  const std::vector<std::size_t> pairs = pair_ops(history);
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    const Op& op = history[i];
-    if (op.process == nemesis_process || op.type == OpType::invoke) continue;
-    OperationStats& stats = by_f[op.f];
-    ++(op.type == OpType::ok ? stats.ok : op.type == OpType::fail ? stats.fail : stats.info);
-    if (checker.is_custom && is_refusal(op)) ++stats.refused;
-    if (op.type == OpType::ok)
-      latencies_ms[op.f].push_back(glomers::to_ms(Time(op.time_ns - history[pairs[i]].time_ns)));
+  for (const Op& op : history) {
+    if (op.process == nemesis_process) continue;
+    if (op.type == OpType::ok) ++by_f[op.f].ok;
+    if (op.type == OpType::fail) ++by_f[op.f].fail;
+    if (op.type == OpType::info) ++by_f[op.f].info;
   }
-  for (auto& [f, sorted] : latencies_ms) {
-    std::ranges::sort(sorted);
-    OperationStats& stats = by_f[f];
-    stats.p50_ms = quantile(sorted, 0.5);
-    stats.p95_ms = quantile(sorted, 0.95);
-    stats.p99_ms = quantile(sorted, 0.99);
-    stats.max_ms = sorted.back();
+  const bool counts_refusals = checker.is_custom && sum_of(by_f).ok > 0;
+  for (const auto& [invocation, op] : completed_ops(history)) {
+    if (counts_refusals && is_refusal(op)) ++by_f[op.f].refused;
+    if (op.type == OpType::ok)
+      by_f[op.f].latencies_ms.push_back(glomers::to_ms(Time(op.time_ns - invocation.time_ns)));
   }
   for (auto& [f, stats] : by_f) {
-    if (latencies_ms.empty()) stats.refused = 0;  // rejections count only if something succeeded
+    std::ranges::sort(stats.latencies_ms);
     stats.has_success = stats.ok > 0 || stats.refused > 0 || f == checker.restart_operation;
   }
   return by_f;
@@ -204,19 +184,18 @@ Json to_json(const Results& results) {
   }
   json["workload"] = to_json(results.workload);
   for (const auto& [name, result] : results.other_checks) json[name] = to_json(result);
-  json["stats"] = counts_json(sum_of(results.stats), true);
-  json["stats"]["by-f"] = Json::object();
+  const OperationStats all = sum_of(results.stats);
+  json["stats"].update({{"count", all.count()},
+                        {"ok-count", all.ok},
+                        {"fail-count", all.fail},
+                        {"info-count", all.info}});
   json["latencies"] = Json::object();
-  for (const auto& [f, stats] : results.stats) {
-    json["stats"]["by-f"][f] = counts_json(stats, stats.has_success);
-    if (!stats.has_success) json["stats"]["valid"] = false;
+  for (const auto& [f, stats] : results.stats)
     if (stats.ok > 0)
-      json["latencies"][f] = {{"count", stats.ok},
-                              {"p50", stats.p50_ms},
-                              {"p95", stats.p95_ms},
-                              {"p99", stats.p99_ms},
-                              {"max", stats.max_ms}};
-  }
+      json["latencies"][f] = {{"p50", stats.latency_ms(0.5)},
+                              {"p95", stats.latency_ms(0.95)},
+                              {"p99", stats.latency_ms(0.99)},
+                              {"max", stats.latency_ms(1)}};
   return json;
 }
 

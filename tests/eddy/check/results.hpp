@@ -18,17 +18,15 @@ struct OperationStats {
   std::size_t ok = 0;
   std::size_t fail = 0;
   std::size_t info = 0;
-  /// Rejections such as `abort`, counted for custom workloads only. Included in `fail`.
+  /// Rejections such as `abort`, if the workload is custom and anything succeeded. Part of `fail`.
   std::size_t refused = 0;
   /// Whether an operation succeeded or was validly rejected. True for a restart of a client.
   bool has_success = false;
-  // Latency quantiles of the successful operations.
-  double p50_ms = 0;
-  double p95_ms = 0;
-  double p99_ms = 0;
-  double max_ms = 0;
+  std::vector<double> latencies_ms = {};  ///< of the successful operations, in ascending order
 
   std::size_t count() const { return ok + fail + info; }
+  /// Returns a quantile, from 0 to 1, of the latencies. Requires a successful operation.
+  double latency_ms(double q) const { return quantile(latencies_ms, q); }
 };
 
 using StatsByF = std::map<std::string, OperationStats>;
@@ -41,12 +39,11 @@ double achieved_rate(const History& history, Time main_phase);
 
 /// A finding, with context from the history and the messages.
 struct Explanation : Finding {
-  std::string source;  ///< workload_check, causes_source or a key of Results::other_checks
-  std::optional<std::int64_t> time_ns = {};  ///< the time of the first operation
-  Strings evidence = {};                     ///< "1.204 s: c4 of n0, write [3,5], ok"
-  std::string active_faults = {};            ///< describes the faults that affected its nodes
-  std::string cause = {};                    ///< what the messages show, if the caller has them
-  std::optional<std::size_t> message = {};   ///< the id of the message that `cause` refers to
+  std::string source;     ///< workload_check, causes_source or a key of Results::other_checks
+  Strings evidence = {};  ///< "1.204 s: c4 of n0, write [3,5], ok"
+  std::string active_faults = {};           ///< describes the faults that affected its nodes
+  std::string cause = {};                   ///< what the messages show, if the caller has them
+  std::optional<std::size_t> message = {};  ///< the id of the message that `cause` refers to
 };
 
 // The names of the checks that other code looks for.

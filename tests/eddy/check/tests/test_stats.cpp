@@ -22,10 +22,10 @@ TEST_CASE("latencies are those of operations that are ok") {
   for (int i = 0; i < 100; ++i) script.invoke(0, "read").wait_ms(i).ok(0);
   script.invoke(0, "read").wait_ms(5000).info(0);
   const OperationStats read = operation_stats(Checker(), script.history()).at("read");
-  CHECK(read.p50_ms == 51);
-  CHECK(read.p95_ms == 96);
-  CHECK(read.p99_ms == 100);
-  CHECK(read.max_ms == 100);
+  CHECK(read.latency_ms(0.5) == 51);
+  CHECK(read.latency_ms(0.95) == 96);
+  CHECK(read.latency_ms(0.99) == 100);
+  CHECK(read.latency_ms(1) == 100);
 }
 
 TEST_CASE("the rate counts operations that began in the main phase") {

@@ -66,7 +66,7 @@ TEST_CASE("all findings are counted, and the first ones listed") {
   CHECK(explanations[0]["nodes"] == Json::array({"n0"}));
   CHECK(explanations[1]["text"] == "sentence 0");
   CHECK(explanations[1]["value"] == 0);
-  CHECK(explanations[8]["more"] == 3);
+  CHECK(explanations[8]["count"] == 4);
 }
 
 TEST_CASE("if Maelstrom's checker gives up, what was found before is strict-only") {
