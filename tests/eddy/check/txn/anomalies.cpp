@@ -1,4 +1,4 @@
-// The consistency models, and the anomalies that registers and lists have in common.
+#include "tests/eddy/check/txn/anomalies.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,8 +6,6 @@
 #include <stdexcept>
 #include <tuple>
 #include <utility>
-
-#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {
@@ -182,26 +180,29 @@ const std::vector<ConsistencyModel>& consistency_models() {
   constexpr Order data = Order::data_only;
   constexpr Order session = Order::process;
   constexpr Order strong = Order::realtime;
+  using enum Phenomenon;
   static const std::vector<ConsistencyModel> models = {
-      // name, forbidden cycles, forbids: internal, lost-update, causality
-      {"read-uncommitted", {Phenomenon::g0, data}, false, false},
-      {"read-committed", {Phenomenon::g1c, data}, false, false},
-      {"monotonic-atomic-view", {Phenomenon::g1c, data}, false, false},
-      {"read-atomic", {Phenomenon::g1c, data}, true, false},
-      {"causal-cerone", {Phenomenon::g1c, data}, true, false},
-      {"cursor-stability", {Phenomenon::g1c, data}, false, true},
-      {"repeatable-read", {Phenomenon::g2, data}, false, true},
-      {"snapshot-isolation", {Phenomenon::nonadjacent, data}, true, true},
-      {"serializable", {Phenomenon::g2, data}, true, true},
-      {"strong-session-read-uncommitted", {Phenomenon::g0, session}, false, false},
-      {"strong-session-read-committed", {Phenomenon::g1c, session}, false, false},
-      {"causal", {Phenomenon::g1c, session}, true, false, true},
-      {"strong-session-snapshot-isolation", {Phenomenon::nonadjacent, session}, true, true},
-      {"strong-session-serializable", {Phenomenon::g2, session}, true, true},
-      {"strong-read-uncommitted", {Phenomenon::g0, strong}, false, false},
-      {"strong-read-committed", {Phenomenon::g1c, strong}, false, false},
-      {"strong-snapshot-isolation", {Phenomenon::nonadjacent, strong}, true, true},
-      {"strict-serializable", {Phenomenon::g2, strong}, true, true},
+      // name, aliases, forbidden cycles, forbids: internal, lost-update, causality
+      {"read-uncommitted", {"PL-1"}, {g0, data}},
+      {"read-committed",
+       {"PL-2", "PL-2L", "monotonic-view", "PL-MSR", "monotonic-snapshot-read"},
+       {g1c, data}},
+      {"monotonic-atomic-view", {}, {g1c, data}},
+      {"read-atomic", {}, {g1c, data}, true, false},
+      {"causal-cerone", {"prefix"}, {g1c, data}, true, false},
+      {"cursor-stability", {"PL-CS"}, {g1c, data}, false, true},
+      {"repeatable-read", {"PL-2.99"}, {g2, data}, false, true},
+      {"snapshot-isolation", {"PL-SI"}, {nonadjacent, data}, true, true},
+      {"serializable", {"PL-3", "conflict-serializable"}, {g2, data}, true, true},
+      {"strong-session-read-uncommitted", {"strong-session-PL-1"}, {g0, session}},
+      {"strong-session-read-committed", {"strong-session-PL-2"}, {g1c, session}},
+      {"causal", {}, {g1c, session}, true, false, true},
+      {"strong-session-snapshot-isolation", {}, {nonadjacent, session}, true, true},
+      {"strong-session-serializable", {}, {g2, session}, true, true},
+      {"strong-read-uncommitted", {"strong-PL-1"}, {g0, strong}},
+      {"strong-read-committed", {"strong-PL-2"}, {g1c, strong}},
+      {"strong-snapshot-isolation", {}, {nonadjacent, strong}, true, true},
+      {"strict-serializable", {"PL-SS", "strong-serializable"}, {g2, strong}, true, true},
   };
   return models;
 }
@@ -213,29 +214,9 @@ Strings consistency_model_names() {
 }
 
 std::string canonical_model_name(const std::string& name) {
-  static const std::map<std::string, std::string> canonical_names = {
-      {"PL-1", "read-uncommitted"},
-      {"PL-2", "read-committed"},
-      {"PL-2.99", "repeatable-read"},
-      {"PL-3", "serializable"},
-      {"PL-CS", "cursor-stability"},
-      {"PL-SI", "snapshot-isolation"},
-      {"PL-SS", "strict-serializable"},
-      {"conflict-serializable", "serializable"},
-      {"strong-serializable", "strict-serializable"},
-      {"strong-PL-1", "strong-read-uncommitted"},
-      {"strong-PL-2", "strong-read-committed"},
-      {"strong-session-PL-1", "strong-session-read-uncommitted"},
-      {"strong-session-PL-2", "strong-session-read-committed"},
-      // Elle cannot distinguish these models from the ones they map to.
-      {"PL-2L", "read-committed"},
-      {"monotonic-view", "read-committed"},
-      {"PL-MSR", "read-committed"},
-      {"monotonic-snapshot-read", "read-committed"},
-      {"prefix", "causal-cerone"},
-  };
-  const auto canonical = canonical_names.find(name);
-  return canonical == canonical_names.end() ? name : canonical->second;
+  for (const ConsistencyModel& model : consistency_models())
+    if (contains(model.aliases, name)) return model.name;
+  return name;
 }
 
 AnomalyCollector::AnomalyCollector(const CheckOptions& options) {

@@ -13,7 +13,7 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/txn/transactions.hpp"
+#include "tests/eddy/check/txn/anomalies.hpp"
 
 namespace eddy {
 namespace {

@@ -7,7 +7,8 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/txn/transactions.hpp"
+#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/txn/anomalies.hpp"
 
 namespace eddy {
 namespace {

@@ -5,8 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/propagation.hpp"
-#include "tests/eddy/check/txn/transactions.hpp"
+#include "tests/eddy/check/txn/anomalies.hpp"
 
 namespace eddy {
 namespace {

@@ -4,11 +4,11 @@
 #include <unordered_map>
 #include <vector>
 
-#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/txn/cycles.hpp"
 
-// What the checkers of registers and lists share: transactions, their dependencies, and consistency
-// models. Transactions, keys and versions are numbered from 0.
+// What the checkers of registers and lists share: transactions and their dependencies.
+// Transactions, keys and versions are numbered from 0.
 
 namespace eddy {
 
@@ -112,46 +112,5 @@ TxnGraph build_txn_graph(const TxnHistory& history, const VersionOrder& order);
 /// Reads transactions over registers, and infers the order of their versions. Exposed for tests.
 TxnHistory read_register_txns(const History& history);
 VersionOrder order_register_versions(const TxnHistory& history);
-
-// Consistency models and anomalies. ---------------------------------------------------------------
-
-/// What a consistency model forbids, in addition to what every model forbids.
-struct ConsistencyModel {
-  std::string name;
-  CycleClass forbidden_cycles;
-  bool forbids_internal = false;
-  bool forbids_lost_update = false;
-  bool forbids_causality = false;
-};
-
-const std::vector<ConsistencyModel>& consistency_models();
-
-/// Collects the anomalies that the requested models forbid.
-class AnomalyCollector {
- public:
-  /// Throws CheckerFailed for an unknown model.
-  explicit AnomalyCollector(const CheckOptions& options);
-
-  /// Whether one of the models forbids the anomaly. Does not apply to cycles.
-  bool forbids(const std::string& anomaly) const;
-  /// Returns the classes of cycles that the models forbid, sorted for find_cycles().
-  std::vector<CycleClass> cycle_classes() const;
-
-  /// Adds an anomaly if one of the models forbids it.
-  void add(const std::string& anomaly, const Sentence& sentence);
-
-  CheckResult result;
-
- private:
-  std::vector<ConsistencyModel> models_;
-};
-
-/// Finds G1a, G1b, lost updates, causality violations and cycles, and adds them to what the
-/// workload's checker has found. Returns the result with the metric "anomaly-types".
-CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
-                       AnomalyCollector& collector);
-
-/// Finds reads that no causally consistent store can return.
-void find_causality_violations(const TxnHistory& history, AnomalyCollector& collector);
 
 }  // namespace eddy
