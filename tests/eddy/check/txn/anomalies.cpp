@@ -16,10 +16,9 @@ void find_reads_of_failed_writes(const TxnHistory& history, AnomalyCollector& co
   for (const Txn& txn : history.txns)
     for (const MicroOp& micro_op : txn.completed)
       if (txn.failed() && micro_op.is_write) writers[micro_op.version] = &txn;
-
+  if (writers.empty()) return;
   std::set<int> reported;  // elements, as all later reads of the list return them again
-  for (const Txn& txn : history.txns) {
-    if (!txn.ok() || writers.empty()) continue;
+  for (const Txn& txn : history.successful) {
     for (const MicroOp& read : txn.completed) {
       if (read.is_write) continue;
       for (const int version : history.has_lists ? read.elements : std::vector{read.version}) {
@@ -36,24 +35,21 @@ void find_reads_of_failed_writes(const TxnHistory& history, AnomalyCollector& co
 
 /// G1b: a transaction read a version that its writer went on to overwrite.
 void find_intermediate_reads(const TxnHistory& history, AnomalyCollector& collector) {
-  // For each version, the last transaction that overwrote it itself, and the op that shows this.
+  // For each version that its own writer overwrote: that transaction, and the op that shows it.
   std::unordered_map<int, std::pair<const Txn*, const Op*>> overwriters;
   for (const Txn& txn : history.txns) {
     for (const auto* micro_ops : {&txn.invoked, &txn.completed}) {
       std::map<int, int> last_writes;  // by key
       for (const MicroOp& write : *micro_ops) {
         if (!write.is_write) continue;
-        const auto [last, is_first] =
-            last_writes.try_emplace(history.key_number(write.version), write.version);
-        if (is_first) continue;
-        const int overwritten = std::exchange(last->second, write.version);
-        overwriters[overwritten] = {&txn,
-                                    micro_ops == &txn.invoked ? txn.invocation : txn.completion};
+        const int key = history.key_number(write.version);
+        const Op* const op = micro_ops == &txn.invoked ? txn.invocation : txn.completion;
+        if (last_writes.contains(key)) overwriters[last_writes[key]] = {&txn, op};
+        last_writes[key] = write.version;
       }
     }
   }
-  for (const Txn& txn : history.txns) {
-    if (!txn.ok()) continue;
+  for (const Txn& txn : history.successful) {
     for (const MicroOp& read : txn.completed) {
       if (read.is_write || history.is_initial(read.version)) continue;
       const auto writer = overwriters.find(read.version);
@@ -72,8 +68,7 @@ void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
   constexpr std::size_t max_shown = 8;
   using Seen = std::tuple<int, bool, std::vector<int>>;  // version, is_null, elements
   std::map<Seen, std::vector<const Txn*>> updates;
-  for (const Txn& txn : history.txns) {
-    if (!txn.ok()) continue;
+  for (const Txn& txn : history.successful) {
     std::map<int, const MicroOp*> first_reads;  // by key
     std::set<int> updated;                      // keys
     for (const MicroOp& micro_op : txn.completed) {
@@ -103,8 +98,7 @@ void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
 
 /// internal-null: a read of null is followed by a read of a value. Elle's `internal` misses this.
 void find_internal_nulls(const TxnHistory& history, AnomalyCollector& collector) {
-  for (const Txn& txn : history.txns) {
-    if (!txn.ok()) continue;
+  for (const Txn& txn : history.successful) {
     std::map<int, bool> was_null;  // by key
     for (const MicroOp& micro_op : txn.completed) {
       bool& null_before = was_null[history.key_number(micro_op.version)];
@@ -268,10 +262,10 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
   const std::vector<CycleClass> classes = collector.cycle_classes();
   for (const Cycle& cycle : find_cycles(graph, classes))
     add_cycle(history, order, cycle, collector);
-  const bool has_edges = graph.has_data_edges || std::ranges::any_of(classes, [&](CycleClass kind) {
-                           return (kind.order == Order::process && graph.has_process_edges) ||
-                                  (kind.order == Order::realtime && graph.has_realtime_edges);
-                         });
+  bool has_edges = graph.has_data_edges;
+  for (const CycleClass kind : classes)
+    has_edges |= (kind.order == Order::process && graph.has_process_edges) ||
+                 (kind.order == Order::realtime && graph.has_realtime_edges);
   CheckResult& result = collector.result;
   if (!has_edges) {
     // Maelstrom's verdict is then invalid for registers, and unknown for lists unless there is an

@@ -57,19 +57,17 @@ class CausalityChecker {
 
   void number_processes() {
     std::map<std::int64_t, std::size_t> numbers;
-    std::vector<int> last;  // transaction by process
+    std::map<std::size_t, int> last;  // transaction by process
     for (int txn = 0; txn < order_.node_count(); ++txn) {
       if (txn_of(txn).failed()) continue;
-      const auto [number, is_first] =
-          numbers.try_emplace(txn_of(txn).invocation->process, numbers.size());
-      const std::size_t process = process_[txn] = number->second;
-      if (is_first) {
-        last.push_back(txn);
-      } else {
-        const int previous = std::exchange(last[process], txn);
-        causes_[txn].insert(previous);
-        position_[txn] = position_[previous] + 1;
+      const std::size_t process =
+          numbers.try_emplace(txn_of(txn).invocation->process, numbers.size()).first->second;
+      process_[txn] = process;
+      if (last.contains(process)) {
+        causes_[txn].insert(last[process]);
+        position_[txn] = position_[last[process]] + 1;
       }
+      last[process] = txn;
       for (const int version : txn_of(txn).writes) {
         writer_[version] = txn;
         writes_[history_.key_number(version)][process].push_back(version);

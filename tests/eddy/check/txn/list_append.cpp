@@ -15,8 +15,7 @@ namespace {
 
 using List = std::vector<int>;  ///< elements, as versions
 
-/// Throws CheckerError where Elle throws. `appended` collects the
-/// elements of all invocations.
+/// Throws CheckerError where Elle throws. `appended` collects the elements of all invocations.
 MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, TxnHistory& history) {
   static const Json null;
   const Json& key = json[1];
@@ -86,9 +85,11 @@ class ListChecker {
     List last;  // by key
     for (int key = 0; key < std::ssize(longest_); ++key) {
       last.push_back(history_.initial(key));
-      for (const int element : longest_[key])
-        if (seen.insert(element).second)
-          order.next[std::exchange(last.back(), element)].push_back(element);
+      for (const int element : longest_[key]) {
+        if (!seen.insert(element).second) continue;
+        order.next[last[key]].push_back(element);
+        last[key] = element;
+      }
     }
     for (int element = 0; element < std::ssize(history_.versions); ++element)
       if (!order.writers[element].empty() && !seen.contains(element))
@@ -190,28 +191,27 @@ class ListChecker {
   void find_internal(const Txn& txn) {
     struct Expected {
       List end;
-      bool is_whole = false;  ///< `end` is the whole list
-      bool was_null = false;  ///< Elle lets any list follow a null, until there is an append
+      bool is_whole = false;  ///< whether the transaction has read the key, so `end` is all of it
+      bool is_null = false;   ///< Elle lets any list follow a null, until there is an append
     };
     std::map<int, Expected> expected_by_key;
     for (const MicroOp& micro_op : txn.completed) {
       Expected& expected = expected_by_key[history_.key_number(micro_op.version)];
       if (micro_op.is_write) {
         expected.end.push_back(micro_op.version);
-        if (std::exchange(expected.was_null, false)) expected.is_whole = true;
+        expected.is_null = false;
         continue;
       }
       const List& list = micro_op.elements;
-      const bool fits = expected.is_whole ? !micro_op.is_null && list == expected.end
-                                          : list.size() >= expected.end.size() &&
-                                                std::equal(expected.end.rbegin(),
-                                                           expected.end.rend(), list.rbegin());
-      if (!fits)
+      const bool has_end = list.size() >= expected.end.size() &&
+                           std::equal(expected.end.rbegin(), expected.end.rend(), list.rbegin());
+      const bool fits = expected.is_whole ? !micro_op.is_null && list == expected.end : has_end;
+      if (!fits && !expected.is_null)
         return collector_.add(
             "internal", Sentence("{}, but after its own reads and appends the list should {} {}.",
                                  read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
                                  history_.list_of(expected.end)));
-      expected = {list, !micro_op.is_null, micro_op.is_null};
+      expected = {list, true, micro_op.is_null};
     }
   }
 

@@ -23,24 +23,20 @@ MicroOp read_register_op(const Op& op, const Json& json, TxnHistory& history) {
 /// A transaction depends on others by its first access of a key, if that is a read, and by its last
 /// write of a key.
 void find_external_accesses(const TxnHistory& history, Txn& txn) {
-  constexpr int none = -1;
+  std::set<int> accessed;          // keys
   std::map<int, int> last_writes;  // by key
   for (const MicroOp& micro_op : txn.micro_ops()) {
-    const auto [last, is_first] =
-        last_writes.try_emplace(history.key_number(micro_op.version), none);
-    if (micro_op.is_write)
-      last->second = micro_op.version;
-    else if (is_first)
-      txn.reads.push_back(micro_op.version);
+    const int key = history.key_number(micro_op.version);
+    if (micro_op.is_write) last_writes[key] = micro_op.version;
+    if (!micro_op.is_write && !accessed.contains(key)) txn.reads.push_back(micro_op.version);
+    accessed.insert(key);
   }
-  for (const auto& [key, version] : last_writes)
-    if (version != none) txn.writes.push_back(version);
+  for (const auto& [key, version] : last_writes) txn.writes.push_back(version);
 }
 
 /// Writes follow reads: if a transaction read one version and wrote another, the latter is newer.
 void add_writes_after_reads(const TxnHistory& history, VersionOrder& order) {
-  for (const Txn& txn : history.txns) {
-    if (!txn.ok()) continue;
+  for (const Txn& txn : history.successful) {
     std::map<int, int> writes;  // by key
     for (const int version : txn.writes) writes[history.key_number(version)] = version;
     for (const int read : txn.reads) {
@@ -70,18 +66,16 @@ std::vector<std::vector<int>> cyclic_versions(const VersionOrder& order) {
 /// `internal`: a read differs from the last access of the key in the same transaction. A null that
 /// was read before does not count, as in Elle.
 void find_internal(const TxnHistory& history, const Txn& txn, AnomalyCollector& collector) {
-  std::map<int, MicroOp> last_accesses;  // by key
+  std::map<int, const MicroOp*> last_accesses;  // by key
   for (const MicroOp& micro_op : txn.completed) {
-    const auto [last, is_first] =
-        last_accesses.try_emplace(history.key_number(micro_op.version), micro_op);
-    const MicroOp before = std::exchange(last->second, micro_op);
-    if (is_first || micro_op.is_write || before.version == micro_op.version ||
-        history.is_initial(before.version))
-      continue;
+    const MicroOp* const before =
+        std::exchange(last_accesses[history.key_number(micro_op.version)], &micro_op);
+    if (!before || micro_op.is_write) continue;
+    if (before->version == micro_op.version || history.is_initial(before->version)) continue;
     return collector.add(
         "internal",
         Sentence("{} right after it had {} {} there.", history.read_text(txn, micro_op.version),
-                 before.is_write ? "written" : "read", history.value_text(before.version)));
+                 before->is_write ? "written" : "read", history.value_text(before->version)));
   }
 }
 
@@ -91,8 +85,7 @@ void find_unwritten_reads(const TxnHistory& history, CheckResult& result) {
   for (const Txn& txn : history.txns)
     for (const MicroOp& micro_op : txn.micro_ops())
       if (micro_op.is_write) writers[micro_op.version].insert(&txn);
-  for (const Txn& txn : history.txns) {
-    if (!txn.ok()) continue;
+  for (const Txn& txn : history.successful) {
     std::set<int> written;
     for (const auto& [is_write, is_null, version, elements] : txn.completed) {
       if (is_write) written.insert(version);
@@ -114,8 +107,7 @@ void find_unwritten_reads(const TxnHistory& history, CheckResult& result) {
 /// forgotten-key: a process read null from a key that it had seen with a value.
 void find_forgotten_keys(const TxnHistory& history, CheckResult& result) {
   std::map<std::int64_t, std::set<int>> known_keys;  // by process: keys that had a value
-  for (const Txn& txn : history.txns) {
-    if (!txn.ok()) continue;
+  for (const Txn& txn : history.successful) {
     std::set<int>& known = known_keys[txn.invocation->process];
     for (const int read : txn.reads)
       if (history.is_initial(read) && known.contains(history.key_number(read)))
@@ -150,8 +142,7 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
   if (has_mixed_key_types(txns))
     throw CheckerError("mixed-key-types", "the keys of the history have different JSON types");
 
-  for (const Txn& txn : txns.txns)
-    if (txn.ok()) find_internal(txns, txn, collector);
+  for (const Txn& txn : txns.successful) find_internal(txns, txn, collector);
   for (const std::vector<int>& versions : order.cyclic) {
     collector.add("cyclic-versions",
                   Sentence("key {} cannot have had the values {} in any order: each was read by a "

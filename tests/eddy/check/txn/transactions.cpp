@@ -94,10 +94,11 @@ class GraphBuilder {
     for (int txn = 0; txn < graph_.txn_count; ++txn) {
       if (!history_.txns[txn].ok()) continue;
       const std::int64_t process = history_.txns[txn].invocation->process;
-      const auto [last, is_first] = last_by_process.try_emplace(process, txn);
-      if (is_first) continue;
-      graph_.digraph.add_edge(std::exchange(last->second, txn), txn, EdgeType::process);
-      graph_.has_process_edges = true;
+      if (const auto last = last_by_process.find(process); last != last_by_process.end()) {
+        graph_.digraph.add_edge(last->second, txn, EdgeType::process);
+        graph_.has_process_edges = true;
+      }
+      last_by_process[process] = txn;
     }
   }
 
@@ -156,6 +157,8 @@ TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& 
     if (is_open && history[i].process != nemesis_process)
       result.txns.push_back({&history[i], nullptr, std::move(micro_ops[i]), {}});
   }
+  for (const Txn& txn : result.txns)
+    if (txn.ok()) result.successful.emplace_back(txn);
   return result;
 }
 

@@ -47,6 +47,7 @@ struct Txn {
 /// The transactions of a history. It points into the history.
 struct TxnHistory {
   std::vector<Txn> txns;  ///< by completion; those without one at the end
+  std::vector<std::reference_wrapper<const Txn>> successful;  ///< those that are ok()
   std::vector<TxnVersion> versions;
   Interner keys;
   Interner values;
@@ -85,10 +86,10 @@ struct TxnHistory {
   std::vector<std::unordered_map<std::size_t, int>> versions_by_key_;  ///< by value
 };
 
-/// Reads the transactions. `read_micro_op` reads one micro-operation, an array of two or more
-/// items, and numbers its version in the TxnHistory. Throws OpError for a value that is not a list
-/// of micro-operations; null is an empty list.
+/// Reads one micro-operation, an array of two or more items, and numbers its version in `txns`.
 using ReadMicroOp = std::function<MicroOp(const Op& op, const Json& micro_op, TxnHistory& txns)>;
+
+/// Throws OpError for a value that is not a list of micro-operations; null is an empty list.
 TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& read_micro_op);
 
 /// For Checker::answers: the reply may only fill in the results of reads.
