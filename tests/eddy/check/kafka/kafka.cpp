@@ -99,15 +99,16 @@ Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
 /// G1a: a poll returned a message whose send had failed. precommitted-read: a transaction polled a
 /// message that it sent itself.
 void find_dirty_reads(const KafkaOp& op, CheckResult& result) {
-  bool has_precommitted_read = false;  // reported once per operation
+  const KafkaMessage* own = nullptr;  // only the first is reported
   for (const auto& [message, offset] : op.polls) {
     if (op.ok() && message->send_failed)
       result.add("G1a", Sentence("{} polled {}, whose send by {} had failed.", op.client(),
                                  message->name(), message->sender->client()));
-    if (message->sender == &op && !std::exchange(has_precommitted_read, true))
-      result.add("precommitted-read", Sentence("{} polled its own {} before it was committed.",
-                                               op.client(), message->name()));
+    if (!own && message->sender == &op) own = message;
   }
+  if (own)
+    result.add("precommitted-read",
+               Sentence("{} polled its own {} before it was committed.", op.client(), own->name()));
 }
 
 /// The message of each log that a process polled (or sent) last, and the operation that did.
@@ -313,22 +314,19 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
 
 // Cycles of operations. ---------------------------------------------------------------------------
 
-/// Each operation is a transaction with its position in history.ops as its number. It precedes the
-/// operations that polled one of its messages, and those that started after it had completed.
+/// Each operation is a transaction. It precedes the operations that polled one of its messages, and
+/// those that started after it had completed.
 TxnGraph build_graph(const KafkaHistory& history) {
-  TxnGraph graph;
-  std::unordered_map<const KafkaOp*, int> nodes;
-  for (const KafkaOp& op : history.ops) nodes[&op] = graph.digraph.add_node();
-  graph.txn_count = graph.digraph.node_count();
+  TxnGraph graph(static_cast<int>(history.ops.size()));
   for (const KafkaOp& op : history.ops)
     for (const auto& [message, offset] : op.polls) {
       if (!message->sender || message->sender == &op) continue;
-      graph.digraph.add_edge(nodes[message->sender], nodes[&op], EdgeType::wr);
+      graph.digraph.add_edge(message->sender->number, op.number, EdgeType::wr);
       graph.has_data_edges = true;
     }
   for (const auto& [op, is_end] : history.events) {
-    if (op->is_access() && !is_end) graph.begin_txn(nodes[op]);
-    if (op->is_access() && is_end && op->ok()) graph.end_txn(nodes[op]);
+    if (op->is_access() && !is_end) graph.begin_txn(op->number);
+    if (op->is_access() && is_end && op->ok()) graph.end_txn(op->number);
   }
   return graph;
 }

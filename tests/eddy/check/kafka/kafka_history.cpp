@@ -26,7 +26,8 @@ class KafkaReader {
 
  private:
   void read_op(const Op* invocation, const Op& completion) {
-    KafkaOp& op = result_.ops.emplace_back(KafkaOp{invocation, &completion});
+    const auto number = static_cast<int>(result_.ops.size());
+    KafkaOp& op = result_.ops.emplace_back(KafkaOp{number, invocation, &completion});
     const Json& value = completion.value;
     try {
       if (op.is_assign())

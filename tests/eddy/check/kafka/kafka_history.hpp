@@ -73,6 +73,7 @@ struct KafkaRecord {
 
 /// A completed operation: a send, a poll, a transaction (txn) of both, an assign or a crash.
 struct KafkaOp {
+  int number = 0;                  ///< its position in KafkaHistory::ops
   const Op* invocation = nullptr;  ///< may be null for an info
   const Op* completion = nullptr;
   std::vector<KafkaRecord> sends = {};

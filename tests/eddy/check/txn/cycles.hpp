@@ -49,7 +49,7 @@ class Digraph {
     EdgeType type;
   };
 
-  explicit Digraph(int node_count = 0) : edges_(node_count) {}
+  explicit Digraph(int node_count) : edges_(node_count) {}
 
   int add_node() {
     edges_.emplace_back();
@@ -73,6 +73,8 @@ std::vector<int> strong_components(const Digraph& graph, CycleClass kind);
 /// helper nodes, which keep the graph's size linear when many transactions precede many others.
 /// There are no self-loops.
 struct TxnGraph {
+  explicit TxnGraph(int count) : digraph(count), txn_count(count) {}
+
   Digraph digraph;
   int txn_count = 0;
   bool has_data_edges = false;

@@ -24,11 +24,9 @@ std::vector<MicroOp> read_micro_ops(const Op& op, TxnHistory& txns, const ReadMi
 class GraphBuilder {
  public:
   GraphBuilder(const TxnHistory& history, const VersionOrder& order)
-      : history_(history), order_(order) {}
+      : history_(history), order_(order), graph_(static_cast<int>(history.txns.size())) {}
 
   TxnGraph build() {
-    graph_.txn_count = static_cast<int>(history_.txns.size());
-    graph_.digraph = Digraph(graph_.txn_count);
     for (std::size_t version = 0; version < history_.versions.size(); ++version) {
       std::vector<int> next_writers;
       for (const int next : order_.next[version])
