@@ -201,25 +201,20 @@ void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
 
 /// While all nodes are connected, no read may miss adds that were acknowledged 5 s before.
 CheckResult check_sum_propagation(const History& history, const NetworkInfo& network) {
-  struct Known {
-    std::int64_t sum;
-    std::int64_t time_ns;
-  };
   StaleReads stale(history, network, 5s, 5s);
-  std::vector<Known> known = {{0, 0}};  // the sum after each acknowledged add
+  std::map<std::int64_t, std::int64_t> reached_ns = {{0, 0}};  // when the adds reached each sum
   for (const auto& [invocation, completion] : completed_ops(history)) {
     if (completion.type != OpType::ok) continue;
+    const std::int64_t sum = reached_ns.rbegin()->first;
     if (completion.f == "add")
-      known.push_back(
-          {known.back().sum + invocation.value.get<std::int64_t>(), completion.time_ns});
+      reached_ns.emplace(sum + invocation.value.get<std::int64_t>(), completion.time_ns);
     if (completion.f != "read" || !is_int64(completion.value)) continue;
     const auto read = completion.value.get<std::int64_t>();
-    const auto higher = std::upper_bound(known.begin(), known.end(), read,
-                                         [](std::int64_t a, const Known& b) { return a < b.sum; });
-    if (higher == known.end() || !stale.must_see(invocation, higher->time_ns)) continue;
-    stale.add(invocation,
-              Sentence("read {}, less than the sum {} of the adds by", read, higher->sum),
-              higher->time_ns);
+    const auto higher = reached_ns.upper_bound(read);
+    if (higher != reached_ns.end() && stale.must_see(invocation, higher->second))
+      stale.add(invocation,
+                Sentence("read {}, less than the sum {} of the adds by", read, higher->first),
+                higher->second);
   }
   return stale.result;
 }

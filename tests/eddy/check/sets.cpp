@@ -122,21 +122,21 @@ std::int64_t latency_ms(const Element& element, const Op* until) {
   return std::max<std::int64_t>(0, until->time_ns + 1 - element.known->time_ns) / 1'000'000;
 }
 
-Json values_of(const std::vector<Element>& elements) {
-  Json values = Json::array();
-  for (const Element& element : elements) values.push_back(element.value);
-  return values;
+/// Adds the metrics "<name>" and "<name>-count".
+void add_values(const std::string& name, const std::vector<Element>& elements, Json& metrics) {
+  metrics[name] = Json::array();
+  for (const Element& element : elements) metrics[name].push_back(element.value);
+  metrics[name + "-count"] = elements.size();
 }
 
 Json latency_quantiles(const std::vector<Element>& elements) {
   std::vector<std::int64_t> sorted;
   for (const Element& element : elements) sorted.push_back(element.latency_ms);
   std::ranges::sort(sorted);
-  return {{"0", quantile(sorted, 0)},
-          {"0.5", quantile(sorted, 0.5)},
-          {"0.95", quantile(sorted, 0.95)},
-          {"0.99", quantile(sorted, 0.99)},
-          {"1", quantile(sorted, 1)}};
+  Json quantiles;
+  for (const double q : {0.0, 0.5, 0.95, 0.99, 1.0})
+    quantiles[fmt::format("{:g}", q)] = quantile(sorted, q);
+  return quantiles;
 }
 
 /// Returns the 8 elements with the highest latency. Ties go to the greater element.
@@ -147,10 +147,9 @@ Json worst_of(std::vector<Element> stale) {
   Json worst = Json::array();
   for (const Element& element : stale)
     worst.push_back({{"element", element.value},
-                     {"outcome", "stable"},
                      {"stable-latency", element.latency_ms},
-                     {"known", to_json(*element.known)},
-                     {"last-absent", to_json(*element.last_absent)}});
+                     {"known", element.known->index},
+                     {"last-absent", element.last_absent->index}});
   return worst;
 }
 
@@ -193,14 +192,11 @@ CheckResult check_set_full(const History& history, const std::string& add) {
 
   result.metrics = {{"attempt-count", stable.size() + lost.size() + never_read.size()},
                     {"stable-count", stable.size()},
-                    {"lost", values_of(lost)},
-                    {"lost-count", lost.size()},
-                    {"never-read", values_of(never_read)},
-                    {"never-read-count", never_read.size()},
-                    {"stale", values_of(stale)},
-                    {"stale-count", stale.size()},
                     {"worst-stale", worst_of(stale)},
                     {"duplicated-count", 0}};
+  add_values("lost", lost, result.metrics);
+  add_values("stale", stale, result.metrics);
+  add_values("never-read", never_read, result.metrics);
   if (!stable.empty()) {
     const Json& ms = result.metrics["stable-latencies"] = latency_quantiles(stable);
     result.summary = fmt::format("stable      median {}, max {} ms; {} lost, {} stale\n",
@@ -246,23 +242,17 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
 /// for 5 s, or for 2 s if there is no partition.
 CheckResult check_value_propagation(const History& history, const NetworkInfo& network) {
   StaleReads stale(history, network, 5s, 2s);
-  std::vector<const Op*> acknowledged;
   Interner numbers;
-  std::vector<const Op*> last_reads;  // by the number of a value that they returned
-  const auto last_read = [&](const Json& value) -> const Op*& {
-    const std::size_t number = numbers.intern(value);
-    if (number == last_reads.size()) last_reads.push_back(nullptr);
-    return last_reads[number];
-  };
+  std::vector<std::pair<const Op*, std::size_t>> acknowledged;  // with the number of the value
   for (const auto& [invocation, completion] : completed_ops(history)) {
     if (completion.type != OpType::ok) continue;
-    if (completion.f == "broadcast") acknowledged.push_back(&completion);
+    if (completion.f == "broadcast")
+      acknowledged.emplace_back(&completion, numbers.intern(completion.value));
     if (completion.f != "read") continue;
-    for (const Json& value : completion.value) last_read(value) = &completion;
-    for (const Op* known : acknowledged) {
-      if (last_read(known->value) == &completion ||
-          !stale.must_see(invocation, known->time_ns, known->node))
-        continue;
+    std::vector<bool> was_read(numbers.size() + completion.value.size());
+    for (const Json& value : completion.value) was_read[numbers.intern(value)] = true;
+    for (const auto& [known, number] : acknowledged) {
+      if (was_read[number] || !stale.must_see(invocation, known->time_ns, known->node)) continue;
       stale.add(invocation,
                 Sentence("did not read value {}, which {} had acknowledged at",
                          mention_value(known->value), mention(*known, known->node)),

@@ -56,12 +56,6 @@ void check_texts(const History& history, const Json& result) {
 /// Our result in the form that the labels have.
 Json as_label(const LabelledCase& labelled, Json result) {
   const std::string& workload = labelled.workload;
-  if (workload == "g-set" && result.contains("worst-stale"))
-    for (Json& stale : result["worst-stale"])
-      stale = {{"element", stale["element"]},
-               {"stable-latency", stale["stable-latency"]},
-               {"known", stale["known"]["index"]},
-               {"last-absent", stale["last-absent"]["index"]}};
   if (workload == "pn-counter" && result.contains("errors"))
     for (Json& read : result["errors"]) read = Json::array({read["index"], read["value"]});
   if (workload == "lin-kv" && result.contains("keys")) {
