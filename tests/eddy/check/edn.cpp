@@ -14,18 +14,27 @@ class EdnReader {
     if (!is_utf8(text)) fail("not valid UTF-8");
   }
 
+  /// Skips blanks and comments, and returns whether nothing follows them.
   bool at_end() {
-    skip_blanks();
+    while (at_ < text_.size() && (is_blank(text_[at_]) || text_[at_] == ';')) {
+      if (text_[at_] == ';') at_ = std::min(text_.find('\n', at_), text_.size() - 1);
+      ++at_;
+    }
     return at_ == text_.size();
   }
 
-  Json read() {
+  /// Reads a value that is nested in `depth` others.
+  Json read(std::size_t depth = 0) {
     if (at_end()) fail("a value is missing");
-    if (levels_ == max_nesting) fail("nested too deeply");
-    ++levels_;
-    Json value = read_value();
-    --levels_;
-    return value;
+    if (depth == max_nesting) fail("nested too deeply");
+    if (skip("\"")) return read_string();
+    if (skip("[")) return read_items("]", depth + 1);
+    if (skip("(")) return read_items(")", depth + 1);
+    if (skip("#{")) return read_items("}", depth + 1);
+    if (skip("{")) return read_map(depth + 1);
+    if (!skip("#")) return read_word();
+    const bool is_number = take_word().starts_with('#');  // ##NaN, ##Inf or ##-Inf
+    return is_number ? Json() : read(depth + 1);          // or a tag
   }
 
   [[noreturn]] void fail(const std::string& what) const {
@@ -38,47 +47,29 @@ class EdnReader {
     return is_blank(c) || std::string_view("()[]{}\";").find(c) != std::string_view::npos;
   }
 
-  void skip_blanks() {
-    while (at_ < text_.size() && (is_blank(text_[at_]) || text_[at_] == ';')) {
-      if (text_[at_] == ';') at_ = std::min(text_.find('\n', at_), text_.size() - 1);
-      ++at_;
-    }
-  }
-
-  Json read_value() {
-    const char first = text_[at_];
-    if (first == '"') return read_string();
-    if (first == '[') return read_items(']');
-    if (first == '(') return read_items(')');
-    if (first == '{') return read_map();
-    if (first != '#') return read_word();
-    ++at_;
-    if (text_.substr(at_).starts_with('{')) return read_items('}');  // a set
-    const bool is_number = take_word().starts_with('#');             // ##NaN, ##Inf or ##-Inf
-    return is_number ? Json() : read();                              // or a tag
-  }
-
-  /// Skips the closing character if it is next.
-  bool ends(char close) {
-    if (at_end()) fail(std::string("missing closing ") + close);
-    if (text_[at_] != close) return false;
-    ++at_;
+  /// Skips the token if it is next, and returns whether it was.
+  bool skip(std::string_view token) {
+    if (!text_.substr(at_).starts_with(token)) return false;
+    at_ += token.size();
     return true;
   }
 
-  Json read_items(char close) {
-    ++at_;
+  bool skip_closing(const char* bracket) {
+    if (at_end()) fail(std::string("missing closing ") + bracket);
+    return skip(bracket);
+  }
+
+  Json read_items(const char* bracket, std::size_t depth) {
     Json items = Json::array();
-    while (!ends(close)) items.push_back(read());
+    while (!skip_closing(bracket)) items.push_back(read(depth));
     return items;
   }
 
-  Json read_map() {
-    ++at_;
+  Json read_map(std::size_t depth) {
     Json map = Json::object();
-    while (!ends('}')) {
-      const Json key = read();
-      map[key.is_string() ? key.get<std::string>() : dump_json(key)] = read();
+    while (!skip_closing("}")) {
+      const Json key = read(depth);
+      map[key.is_string() ? key.get<std::string>() : dump_json(key)] = read(depth);
     }
     return map;
   }
@@ -87,7 +78,7 @@ class EdnReader {
     constexpr std::string_view escapes = "ntrbf";
     constexpr std::string_view meanings = "\n\t\r\b\f";
     std::string value;
-    for (++at_; at_ < text_.size() && text_[at_] != '"'; ++at_) {
+    for (; at_ < text_.size() && text_[at_] != '"'; ++at_) {
       if (text_[at_] != '\\' || at_ + 1 == text_.size()) {
         value += text_[at_];
         continue;
@@ -95,8 +86,7 @@ class EdnReader {
       const std::size_t escape = escapes.find(text_[++at_]);
       value += escape == std::string_view::npos ? text_[at_] : meanings[escape];
     }
-    if (at_ == text_.size()) fail("unterminated string");
-    ++at_;
+    if (!skip("\"")) fail("unterminated string");
     return value;
   }
 
@@ -123,7 +113,6 @@ class EdnReader {
 
   std::string_view text_;
   std::size_t at_ = 0;
-  std::size_t levels_ = 0;
 };
 
 /// Appends an op, or a list of ops, as lines.

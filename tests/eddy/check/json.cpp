@@ -15,7 +15,8 @@ std::string without_marks(std::string text) {
 /// Builds a value as Json::parse() does, but with integers of any length.
 class ExactParser : public nlohmann::json_sax<Json> {
  public:
-  ExactParser(std::size_t levels, bool* has_more) : levels_(levels), has_more_(has_more) {}
+  ExactParser(std::size_t max_depth, bool* has_trailing_text)
+      : max_depth_(max_depth), has_trailing_text_(has_trailing_text) {}
 
   Json take_value() { return std::move(value_); }
 
@@ -41,8 +42,8 @@ class ExactParser : public nlohmann::json_sax<Json> {
 
   bool parse_error(std::size_t bytes_read, const std::string&,
                    const Json::exception& error) override {
-    if (has_more_ && open_.empty() && value_.is_object()) {
-      *has_more_ = true;
+    if (has_trailing_text_ && open_.empty() && value_.is_object()) {
+      *has_trailing_text_ = true;
       return false;
     }
     const bool is_syntax = dynamic_cast<const Json::parse_error*>(&error) != nullptr;
@@ -57,8 +58,8 @@ class ExactParser : public nlohmann::json_sax<Json> {
   }
 
   bool open(Json empty) {
-    if (open_.size() == levels_)
-      throw JsonError(fmt::format("nested deeper than {} levels", levels_), 0);
+    if (open_.size() == max_depth_)
+      throw JsonError(fmt::format("nested deeper than {} levels", max_depth_), 0);
     Json& place = this->place();
     place = std::move(empty);
     open_.push_back(&place);
@@ -77,8 +78,8 @@ class ExactParser : public nlohmann::json_sax<Json> {
     return parent.is_array() ? parent.emplace_back() : parent[key_];
   }
 
-  std::size_t levels_;
-  bool* has_more_;
+  std::size_t max_depth_;
+  bool* has_trailing_text_;
   Json value_;
   std::vector<Json*> open_;  ///< the arrays and objects that have not ended yet
   std::string key_;
@@ -108,8 +109,8 @@ bool is_long_integer(const Json& json) {
   return json.is_string() && json.get_ref<const std::string&>().starts_with(long_integer_mark);
 }
 
-Json parse_json(std::string_view text, std::size_t levels, bool* has_more) {
-  ExactParser parser(levels, has_more);
+Json parse_json(std::string_view text, std::size_t max_depth, bool* has_trailing_text) {
+  ExactParser parser(max_depth, has_trailing_text);
   Json::sax_parse(text, &parser);
   return parser.take_value();
 }

@@ -61,9 +61,10 @@ struct JsonError : std::runtime_error {
 inline constexpr std::size_t max_nesting = 510;
 inline constexpr std::size_t max_message_nesting = 500;
 
-/// Parses JSON with integers of any length. Throws JsonError. If `has_more` is not null, trailing
+/// Parses JSON with integers of any length. Throws JsonError. If `has_trailing_text` is not null,
 /// text after an object sets it and is not an error.
-Json parse_json(std::string_view text, std::size_t levels = max_nesting, bool* has_more = nullptr);
+Json parse_json(std::string_view text, std::size_t max_depth = max_nesting,
+                bool* has_trailing_text = nullptr);
 std::optional<Json> try_parse(std::string_view text);
 
 /// Serializes the value. Invalid UTF-8 becomes U+FFFD.

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+// Helpers for strings, which all parts of eddy use.
+
 namespace eddy {
 
 using Strings = std::vector<std::string>;
