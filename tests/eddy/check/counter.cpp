@@ -85,22 +85,20 @@ Sentence explain_wrong_sum(const std::vector<Range>& sums, std::int64_t read) {
 
 /// Finds reads that are wrong whatever the order of the adds. Maelstrom checks only final reads.
 void check_all_reads(const History& history, CheckResult& result) {
-  const std::vector<std::size_t> pairs = pair_ops(history);
   std::int64_t least = 0;  // the range of sums that the adds invoked so far allow
   std::int64_t greatest = 0;
   std::map<std::int64_t, std::int64_t> own_adds;   // acknowledged, by process
   std::map<std::int64_t, std::int64_t> last_read;  // by process
-  std::size_t last_kill = 0;
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    const Op& op = history[i];
+  std::int64_t last_kill = INT64_MIN;              // its index
+  for (const auto& [op, partner] : pair_ops(history)) {
     if (op.process == nemesis_process) {
       const FaultKind* const fault = fault_begun_by(op);
       if (!fault || !fault->has(FaultKind::kills)) continue;
       last_read.clear();  // a node that has lost its memory may lag behind for a while
-      last_kill = i;
+      last_kill = op.index;
     } else if (op.f == "add" && is_int64(op.value)) {
       const auto delta = op.value.get<std::int64_t>();
-      const bool has_failed = pairs[i] != unpaired && history[pairs[i]].type == OpType::fail;
+      const bool has_failed = partner && partner->type == OpType::fail;
       std::int64_t& limit = delta < 0 ? least : greatest;
       if (op.type == OpType::invoke && !has_failed) limit = saturating_add(limit, delta);
       std::int64_t& own = own_adds[op.process];
@@ -123,7 +121,7 @@ void check_all_reads(const History& history, CheckResult& result) {
             "own-add-missing",
             Sentence("{}, although its own acknowledged adds sum to {}.", who_read, own));
       // A read that was invoked before a kill may also have been answered before it.
-      if (pairs[i] < last_kill) continue;
+      if (partner->index < last_kill) continue;
       const auto last = last_read.emplace(op.process, value).first;
       if (value < last->second)
         result.add_strict_only(

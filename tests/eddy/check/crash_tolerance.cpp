@@ -49,12 +49,11 @@ History history_of_survivors(History history) {
   for (const FaultSpan& fault : fault_spans(history))
     if (fault.kind->has(FaultKind::kills))
       for (const auto& [node, effect] : fault.effects) last_crash_ns[node] = fault.began_ns;
-  const std::vector<std::size_t> pairs = pair_ops(history);
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    Op& op = history[i];
+  for (const OpPair& pair : completed_ops(history)) {
+    Op& invocation = history[&pair.invocation - history.data()];
+    Op& op = history[&pair.completion - history.data()];
     const auto crash = last_crash_ns.find(op.node);
     if (op.type != OpType::ok || crash == last_crash_ns.end()) continue;
-    Op& invocation = history[pairs[i]];
     if (invocation.time_ns > crash->second) continue;
     op.type = OpType::info;
     op.value = invocation.value;

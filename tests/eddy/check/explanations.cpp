@@ -67,14 +67,6 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
   return all;
 }
 
-/// Returns the invocation and completion of the op at this position. An unpaired op is returned as
-/// both.
-OpPair operation_at(const History& history, const std::vector<std::size_t>& pairs,
-                    std::size_t position) {
-  const std::size_t other = pairs[position] == unpaired ? position : pairs[position];
-  return {history[std::min(position, other)], history[std::max(position, other)]};
-}
-
 /// Describes the faults that affected the operations' nodes, from the first invocation to the last
 /// completion: "n2 was cut off from n0 n1 from 0.500 s to 4.000 s."
 std::string describe_faults(const std::vector<FaultSpan>& faults, const std::vector<OpPair>& ops) {
@@ -102,7 +94,7 @@ std::string describe_faults(const std::vector<FaultSpan>& faults, const std::vec
   return join(sentences, " ");
 }
 
-/// Describes an operation: "c4 of n0, write [3,5], ok".
+/// Describes an operation: "c4 of n0, write [3,5], ok". An op without a partner stands for both.
 std::string describe_operation(const OpPair& op) {
   const auto& [invocation, completion] = op;
   std::string text = client_of(invocation).text + ", " + invocation.f;
@@ -126,13 +118,14 @@ std::vector<Explanation> explain(const History& history, const Results& results)
   std::vector<Explanation> explanations;
   const std::vector<Explanation> findings = all_findings(history, results);
   if (findings.empty()) return explanations;
-  const std::vector<std::size_t> pairs = pair_ops(history);
+  const std::vector<PairedOp> pairs = pair_ops(history);
   const std::vector<FaultSpan> faults = fault_spans(history);
   for (Explanation each : findings) {
     std::vector<OpPair> ops;
     for (const std::int64_t index : std::set(each.operations.begin(), each.operations.end())) {
-      const Op& op = *find_op(history, index);
-      ops.push_back(operation_at(history, pairs, &op - history.data()));
+      const auto& [op, partner] = pairs[find_op(history, index) - history.data()];
+      const Op& other = partner ? *partner : op;
+      ops.push_back(op.type == OpType::invoke ? OpPair{op, other} : OpPair{other, op});
       if (ops.size() <= max_evidence)
         each.evidence.push_back(format_seconds(op.time_ns) + ": " + describe_operation(ops.back()));
     }

@@ -117,24 +117,25 @@ std::string to_jsonl(const History& history) {
   return text;
 }
 
-std::vector<std::size_t> pair_ops(const History& history) {
-  std::vector<std::size_t> pairs(history.size(), unpaired);
-  std::unordered_map<std::int64_t, std::size_t> open;  // by process
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    const Op& op = history[i];
-    if (i > 0 && op.index <= history[i - 1].index)
+std::vector<PairedOp> pair_ops(const History& history) {
+  std::vector<PairedOp> pairs;
+  std::unordered_map<std::int64_t, std::size_t> open;  // positions by process
+  for (const Op& op : history) {
+    if (!pairs.empty() && op.index <= pairs.back().op.index)
       throw OpError(op, "must have a higher index than the op before it");
+    pairs.push_back({op});
     if (op.process == nemesis_process) continue;
     const auto begun = open.find(op.process);
     if (op.type == OpType::invoke) {
       if (begun != open.end())
         throw OpError(op, "begins before the previous operation of its process has ended");
-      open[op.process] = i;
+      open[op.process] = pairs.size() - 1;
     } else if (begun != open.end()) {
-      const std::string& f = history[begun->second].f;
-      if (f != op.f) throw OpError(op, fmt::format("completes an operation that began as `{}`", f));
-      pairs[i] = begun->second;
-      pairs[begun->second] = i;
+      auto& [invocation, completion] = pairs[begun->second];
+      if (invocation.f != op.f)
+        throw OpError(op, fmt::format("completes an operation that began as `{}`", invocation.f));
+      completion = &op;
+      pairs.back().partner = &invocation;
       open.erase(begun);
     } else if (op.type != OpType::info) {
       throw OpError(op, "completes an operation that never began");
@@ -144,10 +145,9 @@ std::vector<std::size_t> pair_ops(const History& history) {
 }
 
 std::vector<OpPair> completed_ops(const History& history) {
-  const std::vector<std::size_t> pairs = pair_ops(history);
   std::vector<OpPair> completed;
-  for (std::size_t i = 0; i < history.size(); ++i)
-    if (pairs[i] < i) completed.push_back({history[pairs[i]], history[i]});
+  for (const auto& [op, partner] : pair_ops(history))
+    if (partner && op.type != OpType::invoke) completed.push_back({*partner, op});
   return completed;
 }
 

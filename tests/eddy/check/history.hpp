@@ -82,13 +82,16 @@ Op op_from_json(const Json& json);
 History read_history(const std::string& jsonl);
 std::string to_jsonl(const History& history);
 
-inline constexpr std::size_t unpaired = static_cast<std::size_t>(-1);
+struct PairedOp {
+  const Op& op;
+  /// The completion of an invocation, or vice versa. Null for the nemesis, for an invocation that
+  /// never completed, and for an info without an invocation.
+  const Op* partner = nullptr;
+};
 
-/// Maps the position of each invocation to that of its completion, and vice versa. The entry is
-/// `unpaired` for the nemesis, for an invocation that never completed, and for an info without an
-/// invocation. Throws OpError if indices do not increase, if a process has two operations in
-/// flight, or if it completes an operation that it did not invoke.
-std::vector<std::size_t> pair_ops(const History& history);
+/// Returns each op of the history with its partner. Throws OpError if indices do not increase, if a
+/// process has two operations in flight, or if it completes an operation that it did not invoke.
+std::vector<PairedOp> pair_ops(const History& history);
 
 /// A completed operation.
 struct OpPair {

@@ -20,6 +20,7 @@ bool is_after(const Op* a, const Op* b) {
 struct Element {
   Json value = nullptr;
   const Op* added = nullptr;         ///< the invocation of the last add
+  const Op* outcome = nullptr;       ///< its completion
   const Op* known = nullptr;         ///< the first completion that proves it to be in the set
   const Op* last_present = nullptr;  ///< the invocation of the latest read that returned it
   const Op* last_absent = nullptr;   ///< the invocation of the latest read that did not
@@ -36,15 +37,14 @@ struct Element {
 /// Follows all elements through the history.
 class ElementScanner {
  public:
-  ElementScanner(const History& history, const std::string& add, CheckResult& result)
-      : history_(history), pairs_(pair_ops(history)), add_(add), result_(result) {}
+  ElementScanner(const std::string& add, CheckResult& result) : add_(add), result_(result) {}
 
   /// Returns the elements that were added, in ascending order.
-  std::vector<Element> scan() {
-    for (const Op& op : history_) {
+  std::vector<Element> scan(const History& history) {
+    for (const auto& [op, partner] : pair_ops(history)) {
       if (op.process == nemesis_process) continue;
-      if (op.f == add_) on_add(op);
-      if (op.f == "read" && op.type == OpType::ok) on_read(*partner_of(op), op);
+      if (op.f == add_) on_add(op, partner);
+      if (op.f == "read" && op.type == OpType::ok) on_read(*partner, op);
     }
     std::erase_if(elements_, [](const Element& element) { return !element.added; });
     std::ranges::stable_sort(elements_, std::less<>(), &Element::value);
@@ -52,21 +52,15 @@ class ElementScanner {
   }
 
  private:
-  /// Returns the completion of an invocation or vice versa, or null if there is none.
-  const Op* partner_of(const Op& op) const {
-    const std::size_t position = pairs_[static_cast<std::size_t>(&op - history_.data())];
-    return position == unpaired ? nullptr : &history_[position];
-  }
-
   Element& element_of(const Json& value) {
     const std::size_t number = numbers_.intern(value);
     if (number == elements_.size()) elements_.push_back({.value = value});
     return elements_[number];
   }
 
-  void on_add(const Op& op) {
+  void on_add(const Op& op, const Op* partner) {
     Element& element = element_of(op.value);
-    if (op.type == OpType::invoke) element = {.value = op.value, .added = &op};
+    if (op.type == OpType::invoke) element = {.value = op.value, .added = &op, .outcome = partner};
     if (op.type != OpType::ok) return;
     if (!element.added) throw OpError(op, "acknowledges a value that nobody had sent");
     if (!element.known) element.known = &op;
@@ -103,13 +97,11 @@ class ElementScanner {
     element.last_reader = &completion;
     if (!element.known) element.known = &completion;
     if (is_after(&invocation, element.last_present)) element.last_present = &invocation;
-    if (const Op* outcome = partner_of(*element.added); outcome && outcome->type == OpType::fail)
+    if (element.outcome && element.outcome->type == OpType::fail)
       report("failed-but-read",
-             Sentence(", although its {} by {} had failed.", add_, client_of(*outcome)));
+             Sentence(", although its {} by {} had failed.", add_, client_of(*element.outcome)));
   }
 
-  const History& history_;
-  const std::vector<std::size_t> pairs_;
   const std::string& add_;
   CheckResult& result_;
   Interner numbers_;
@@ -176,7 +168,7 @@ CheckResult check_set_full(const History& history, const std::string& add) {
   std::vector<Element> stale;
   std::vector<Element> lost;
   std::vector<Element> never_read;
-  for (Element& element : ElementScanner(history, add, result).scan()) {
+  for (Element& element : ElementScanner(add, result).scan(history)) {
     if (element.is_stable()) {
       element.latency_ms = latency_ms(element, element.last_absent);
       stable.push_back(element);

@@ -8,24 +8,23 @@ namespace {
 class KafkaReader {
  public:
   KafkaHistory read(const History& history) {
-    const std::vector<std::size_t> pairs = pair_ops(history);
-    std::vector<const KafkaOp*> ops(history.size());  // by the positions of their events
-    for (std::size_t i = 0; i < history.size(); ++i) {
-      if (history[i].process == nemesis_process) continue;
+    const std::vector<PairedOp> pairs = pair_ops(history);
+    std::unordered_map<const Op*, const KafkaOp*> ops;  // by completion
+    for (const auto& [op, partner] : pairs) {
+      if (op.process == nemesis_process) continue;
       result_.has_clients = true;
-      if (history[i].type == OpType::invoke) continue;
-      const bool has_begun = pairs[i] != unpaired;
-      read_op(has_begun ? &history[pairs[i]] : nullptr, history[i]);
-      ops[i] = &result_.ops.back();
-      if (has_begun) ops[pairs[i]] = ops[i];
+      if (op.type != OpType::invoke) ops[&op] = &read_op(partner, op);
     }
-    for (std::size_t i = 0; i < history.size(); ++i)
-      if (ops[i]) result_.events.push_back({ops[i], history[i].type != OpType::invoke});
+    for (const auto& [op, partner] : pairs) {
+      const bool is_end = op.type != OpType::invoke;
+      if (const KafkaOp* const read = ops[is_end ? &op : partner])
+        result_.events.push_back({read, is_end});
+    }
     return std::move(result_);
   }
 
  private:
-  void read_op(const Op* invocation, const Op& completion) {
+  const KafkaOp& read_op(const Op* invocation, const Op& completion) {
     const auto number = static_cast<int>(result_.ops.size());
     KafkaOp& op = result_.ops.emplace_back(KafkaOp{number, invocation, &completion});
     const Json& value = completion.value;
@@ -44,6 +43,7 @@ class KafkaReader {
       message->send_failed |= op.failed();
     }
     for (const auto& [message, offset] : op.polls) message->polled |= op.ok();
+    return op;
   }
 
   /// ["send", key, message], ["send", key, [offset, message]], ["poll"] or

@@ -186,15 +186,13 @@ class KeyChecker {
 /// Each key must be linearizable. A failed operation is ignored. An operation with an unknown
 /// outcome may take effect at any later time, or never.
 CheckResult check_lin_kv(const History& history, const CheckOptions&) {
-  const std::vector<std::size_t> pairs = pair_ops(history);
   Interner numbers;
   std::vector<KeyChecker> keys;
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    const Op& op = history[i];
+  for (const auto& [op, partner] : pair_ops(history)) {
     if (op.process == nemesis_process) continue;
     const std::size_t number = numbers.intern(key_of(op));
     if (number == keys.size()) keys.emplace_back(key_of(op), /*strict=*/false);
-    keys[number].add(op, pairs[i] == unpaired ? nullptr : &history[pairs[i]]);
+    keys[number].add(op, partner);
   }
   // Maelstrom's checker sorts the keys, and fails if they have no order.
   if (keys.size() == 1 && keys[0].key().is_object())

@@ -64,7 +64,10 @@ TEST_CASE("a malformed history is refused with line and field") {
 TEST_CASE("invocations and completions are paired") {
   const Script script =
       Script().invoke(0, "read").invoke(1, "read").fault("kill").ok(1).ok(0).invoke(0, "read");
-  CHECK(pair_ops(script.history()) == std::vector<std::size_t>{4, 3, unpaired, 1, 0, unpaired});
+  std::vector<std::int64_t> partners;
+  for (const auto& [op, partner] : pair_ops(script.history()))
+    partners.push_back(partner ? partner->index : -1);
+  CHECK(partners == std::vector<std::int64_t>{4, 3, -1, 1, 0, -1});
 }
 
 TEST_CASE("a history whose operations do not fit together is refused with the op") {

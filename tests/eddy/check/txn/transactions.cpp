@@ -139,22 +139,18 @@ int TxnHistory::intern_version(const Json& key, const Json& value) {
 TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& read_micro_op) {
   TxnHistory result;
   result.has_lists = has_lists;
-  std::vector<std::vector<MicroOp>> micro_ops(history.size());
-  for (std::size_t i = 0; i < history.size(); ++i)
-    if (history[i].process != nemesis_process)
-      micro_ops[i] = read_micro_ops(history[i], result, read_micro_op);
-
-  const std::vector<std::size_t> pairs = pair_ops(history);
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    if (history[i].type == OpType::invoke || pairs[i] == unpaired) continue;
-    result.txns.push_back(
-        {&history[pairs[i]], &history[i], std::move(micro_ops[pairs[i]]), std::move(micro_ops[i])});
+  std::map<const Op*, std::vector<MicroOp>> open;  // by invocation
+  for (const auto& [op, partner] : pair_ops(history)) {
+    if (op.process == nemesis_process) continue;
+    std::vector<MicroOp> micro_ops = read_micro_ops(op, result, read_micro_op);
+    if (op.type == OpType::invoke)
+      open[&op] = std::move(micro_ops);
+    else if (partner)
+      result.txns.push_back(
+          {partner, &op, std::move(open.extract(partner).mapped()), std::move(micro_ops)});
   }
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    const bool is_open = history[i].type == OpType::invoke && pairs[i] == unpaired;
-    if (is_open && history[i].process != nemesis_process)
-      result.txns.push_back({&history[i], nullptr, std::move(micro_ops[i]), {}});
-  }
+  for (const auto& [invocation, micro_ops] : open)
+    result.txns.push_back({invocation, nullptr, micro_ops, {}});
   for (const Txn& txn : result.txns)
     if (txn.ok()) result.successful.emplace_back(txn);
   return result;

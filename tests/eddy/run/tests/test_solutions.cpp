@@ -91,17 +91,16 @@ struct Recovery {
 
 Recovery recovery(const History& history, std::int64_t limit_ns) {
   const std::vector<FaultSpan> spans = fault_spans(history);
-  const std::vector<std::size_t> pairs = pair_ops(history);
   Recovery result;
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    const Op& op = history[i];
+  for (const PairedOp& paired : pair_ops(history)) {
+    const Op& op = paired.op;
     if (op.type != OpType::invoke || op.f == "crash") continue;
     const std::int64_t end_ns = op.time_ns + limit_ns;
     if (std::any_of(spans.begin(), spans.end(),
                     [&](const FaultSpan& span) { return span.overlaps(op.time_ns, end_ns); }))
       continue;
     ++result.operations;
-    const Op* const end = pairs[i] == unpaired ? nullptr : &history[pairs[i]];
+    const Op* const end = paired.partner;
     result.late += !end || end->type != OpType::ok || end->time_ns > end_ns;
   }
   return result;
