@@ -11,7 +11,7 @@ namespace eddy {
 namespace {
 
 /// G1a: a successful transaction read what a failed one wrote.
-void find_reads_of_failed_writes(const TxnHistory& history, AnomalyCollector& collector) {
+void find_reads_of_failed_writes(const TxnHistory& history, CheckResult& result) {
   std::unordered_map<int, const Txn*> writers;  // by version
   for (const Txn& txn : history.txns)
     for (const MicroOp& micro_op : txn.completed)
@@ -25,16 +25,16 @@ void find_reads_of_failed_writes(const TxnHistory& history, AnomalyCollector& co
         const auto writer = writers.find(version);
         if (writer == writers.end()) continue;
         if (history.has_lists && !reported.insert(version).second) continue;
-        collector.add("G1a", Sentence("{}, which {} {} in a transaction that failed.",
-                                      history.read_text(txn, version), writer->second->client(),
-                                      history.write_verb()));
+        result.add("G1a", Sentence("{}, which {} {} in a transaction that failed.",
+                                   history.read_text(txn, version), writer->second->client(),
+                                   history.write_verb()));
       }
     }
   }
 }
 
 /// G1b: a transaction read a version that its writer went on to overwrite.
-void find_intermediate_reads(const TxnHistory& history, AnomalyCollector& collector) {
+void find_intermediate_reads(const TxnHistory& history, CheckResult& result) {
   // For each version that its own writer overwrote: that transaction, and the op that shows it.
   std::unordered_map<int, std::pair<const Txn*, const Op*>> overwriters;
   for (const Txn& txn : history.txns) {
@@ -56,15 +56,15 @@ void find_intermediate_reads(const TxnHistory& history, AnomalyCollector& collec
       if (writer == overwriters.end() || writer->second.second == txn.completion) continue;
       const char* const how =
           history.has_lists ? "appended before another element" : "wrote and replaced";
-      collector.add("G1b", Sentence("{}, which {} {} in the same transaction.",
-                                    history.read_text(txn, read.version),
-                                    writer->second.first->client(), how));
+      result.add("G1b", Sentence("{}, which {} {} in the same transaction.",
+                                 history.read_text(txn, read.version),
+                                 writer->second.first->client(), how));
     }
   }
 }
 
 /// lost-update: several transactions read the same version of a key and then wrote the key.
-void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
+void find_lost_updates(const TxnHistory& history, CheckResult& result) {
   constexpr std::size_t max_shown = 8;
   using Seen = std::tuple<int, bool, std::vector<int>>;  // version, is_null, elements
   std::map<Seen, std::vector<const Txn*>> updates;
@@ -88,22 +88,22 @@ void find_lost_updates(const TxnHistory& history, AnomalyCollector& collector) {
     for (std::size_t i = 0; i < txns.size() && i < max_shown; ++i)
       names += (i == 0 ? "" : ", ") + txns[i]->client();
     if (txns.size() > max_shown) names += ", ...";
-    collector.add("lost-update",
-                  Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
-                           "each other's writes: those of {}.",
-                           txns.size(), history.value_text(version), history.key_text(version),
-                           history.write_verb(), names));
+    result.add("lost-update",
+               Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
+                        "each other's writes: those of {}.",
+                        txns.size(), history.value_text(version), history.key_text(version),
+                        history.write_verb(), names));
   }
 }
 
 /// internal-null: a read of null is followed by a read of a value. Elle's `internal` misses this.
-void find_internal_nulls(const TxnHistory& history, AnomalyCollector& collector) {
+void find_internal_nulls(const TxnHistory& history, CheckResult& result) {
   for (const Txn& txn : history.successful) {
     std::map<int, bool> was_null;  // by key
     for (const MicroOp& micro_op : txn.completed) {
       bool& null_before = was_null[history.key_number(micro_op.version)];
       if (null_before && !micro_op.is_write && !history.is_initial(micro_op.version))
-        collector.result.add_strict_only(
+        result.add_strict_only(
             "internal-null",
             Sentence("{} read null and then the value {} of key {}.", txn.client(),
                      history.value_text(micro_op.version), history.key_text(micro_op.version)));
@@ -144,7 +144,7 @@ Sentence explain_step(const TxnHistory& history, const VersionOrder& order, cons
 
 /// Names the transactions T1, T2, ..., starting with the first to complete, and explains each step.
 void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle& cycle,
-               AnomalyCollector& collector) {
+               CheckResult& result) {
   constexpr std::size_t max_steps_in_words = 3;
   std::vector<Dependency> steps = cycle.steps;
   std::rotate(steps.begin(), std::ranges::min_element(steps, {}, &Dependency::from), steps.end());
@@ -164,8 +164,47 @@ void add_cycle(const TxnHistory& history, const VersionOrder& order, const Cycle
                              is_last ? name(0) : full_name(i + 1));
   }
   if (steps.size() > max_steps_in_words) sentence += ", and so on back to T1";
-  collector.result.add(cycle_name(steps), sentence + ". No order of the transactions allows this.",
-                       Symptom::cycle);
+  result.add(cycle_name(steps), sentence + ". No order of the transactions allows this.",
+             Symptom::cycle);
+}
+
+using Models = std::vector<ConsistencyModel>;
+
+Models find_models(const Strings& names) {
+  Models models;
+  for (const std::string& name : names) {
+    const auto model = std::ranges::find(consistency_models(), name, &ConsistencyModel::name);
+    if (model == consistency_models().end())
+      throw CheckerFailed(fmt::format("unknown consistency model '{}'; known: {}", name,
+                                      join(consistency_model_names(), ", ")));
+    models.push_back(*model);
+  }
+  return models;
+}
+
+/// Whether one of the models forbids the anomaly. Does not apply to cycles.
+bool forbids(const Models& models, const std::string& anomaly) {
+  return std::ranges::any_of(models, [&](const ConsistencyModel& model) {
+    if (anomaly == "internal") return model.forbids_internal;
+    if (anomaly == "lost-update") return model.forbids_lost_update;
+    if (anomaly == "causality") return model.forbids_causality;
+    if (anomaly == "cyclic-versions" || anomaly == "duplicate-elements") return true;
+    return model.forbidden_cycles.phenomenon >= Phenomenon::g1c;  // the others are dirty reads
+  });
+}
+
+/// Returns the classes of cycles that the models forbid, sorted for find_cycles().
+std::vector<CycleClass> forbidden_cycles(const Models& models) {
+  using enum Phenomenon;
+  std::vector<CycleClass> classes;
+  for (const Order order : {Order::data_only, Order::process, Order::realtime})
+    for (const Phenomenon phenomenon : {g0, g1c, nonadjacent, g2})
+      if (std::ranges::any_of(models, [&](const auto& model) {
+            return phenomenon <= model.forbidden_cycles.phenomenon &&
+                   (order == Order::data_only || order == model.forbidden_cycles.order);
+          }))
+        classes.push_back({phenomenon, order});
+  return classes;
 }
 
 }  // namespace
@@ -213,60 +252,25 @@ std::string canonical_model_name(const std::string& name) {
   return name;
 }
 
-AnomalyCollector::AnomalyCollector(const CheckOptions& options) {
-  for (const std::string& name : options.consistency_models) {
-    const auto model = std::ranges::find(consistency_models(), name, &ConsistencyModel::name);
-    if (model == consistency_models().end())
-      throw CheckerFailed(fmt::format("unknown consistency model '{}'; known: {}", name,
-                                      join(consistency_model_names(), ", ")));
-    models_.push_back(*model);
-  }
-}
-
-bool AnomalyCollector::forbids(const std::string& anomaly) const {
-  return std::ranges::any_of(models_, [&](const ConsistencyModel& model) {
-    if (anomaly == "internal") return model.forbids_internal;
-    if (anomaly == "lost-update") return model.forbids_lost_update;
-    if (anomaly == "causality") return model.forbids_causality;
-    if (anomaly == "cyclic-versions" || anomaly == "duplicate-elements") return true;
-    return model.forbidden_cycles.phenomenon >= Phenomenon::g1c;  // the others are dirty reads
-  });
-}
-
-std::vector<CycleClass> AnomalyCollector::cycle_classes() const {
-  std::vector<CycleClass> classes;
-  for (const Order order : {Order::data_only, Order::process, Order::realtime})
-    for (const Phenomenon phenomenon :
-         {Phenomenon::g0, Phenomenon::g1c, Phenomenon::nonadjacent, Phenomenon::g2})
-      if (std::ranges::any_of(models_, [&](const auto& model) {
-            return phenomenon <= model.forbidden_cycles.phenomenon &&
-                   (order == Order::data_only || order == model.forbidden_cycles.order);
-          }))
-        classes.push_back({phenomenon, order});
-  return classes;
-}
-
-void AnomalyCollector::add(const std::string& anomaly, const Sentence& sentence) {
-  if (forbids(anomaly)) result.add(anomaly, sentence);
-}
-
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
-                       AnomalyCollector& collector) {
-  find_reads_of_failed_writes(history, collector);
-  find_intermediate_reads(history, collector);
-  find_lost_updates(history, collector);
-  find_internal_nulls(history, collector);
-  if (collector.forbids("causality")) find_causality_violations(history, collector);
+                       const CheckOptions& options, CheckResult result) {
+  const Models models = find_models(options.consistency_models);
+  find_reads_of_failed_writes(history, result);
+  find_intermediate_reads(history, result);
+  find_lost_updates(history, result);
+  find_internal_nulls(history, result);
+  if (forbids(models, "causality")) find_causality_violations(history, result);
+  std::erase_if(result.findings, [&](const auto& entry) {
+    return !entry.second.front().is_strict_only() && !forbids(models, entry.first);
+  });
 
   const TxnGraph graph = build_txn_graph(history, order);
-  const std::vector<CycleClass> classes = collector.cycle_classes();
-  for (const Cycle& cycle : find_cycles(graph, classes))
-    add_cycle(history, order, cycle, collector);
+  const std::vector<CycleClass> classes = forbidden_cycles(models);
+  for (const Cycle& cycle : find_cycles(graph, classes)) add_cycle(history, order, cycle, result);
   bool has_edges = graph.has_data_edges;
   for (const CycleClass kind : classes)
     has_edges |= (kind.order == Order::process && graph.has_process_edges) ||
                  (kind.order == Order::realtime && graph.has_realtime_edges);
-  CheckResult& result = collector.result;
   if (!has_edges) {
     // Maelstrom's verdict is then invalid for registers, and unknown for lists unless there is an
     // anomaly.

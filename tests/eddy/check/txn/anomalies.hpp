@@ -18,32 +18,13 @@ struct ConsistencyModel {
 
 const std::vector<ConsistencyModel>& consistency_models();
 
-/// Collects the anomalies that the requested models forbid.
-class AnomalyCollector {
- public:
-  /// Throws CheckerFailed for an unknown model.
-  explicit AnomalyCollector(const CheckOptions& options);
-
-  /// Whether one of the models forbids the anomaly. Does not apply to cycles.
-  bool forbids(const std::string& anomaly) const;
-  /// Returns the classes of cycles that the models forbid, sorted for find_cycles().
-  std::vector<CycleClass> cycle_classes() const;
-
-  /// Adds an anomaly if one of the models forbids it.
-  void add(const std::string& anomaly, const Sentence& sentence);
-
-  CheckResult result;
-
- private:
-  std::vector<ConsistencyModel> models_;
-};
-
-/// Finds G1a, G1b, lost updates, causality violations and cycles, and adds them to what the
-/// workload's checker has found. Returns the result with the metric "anomaly-types".
+/// Adds G1a, G1b, lost updates, causality violations and cycles to the anomalies that the
+/// workload's checker has found. Returns those that the requested models forbid, with the metric
+/// "anomaly-types". Throws CheckerFailed for an unknown model.
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
-                       AnomalyCollector& collector);
+                       const CheckOptions& options, CheckResult result);
 
 /// Finds reads that no causally consistent store can return.
-void find_causality_violations(const TxnHistory& history, AnomalyCollector& collector);
+void find_causality_violations(const TxnHistory& history, CheckResult& result);
 
 }  // namespace eddy

@@ -32,9 +32,9 @@ struct Constraint {
 /// each process that precede it.
 class CausalityChecker {
  public:
-  CausalityChecker(const TxnHistory& history, AnomalyCollector& collector)
+  CausalityChecker(const TxnHistory& history, CheckResult& result)
       : history_(history),
-        collector_(collector),
+        result_(result),
         process_(history.txns.size()),
         position_(history.txns.size()),
         causes_(history.txns.size()),
@@ -187,9 +187,9 @@ class CausalityChecker {
         const int writer = writer_[version];
         if (writer == no_txn || writer == reader || txn_of(writer).ok()) continue;
         if (component[writer] == component[reader] && reported.insert(component[reader]).second)
-          collector_.add("causality", Sentence("{}, although in causal order {} {} it only later.",
-                                               read_text(reader, version), txn_of(writer).client(),
-                                               history_.write_verb()));
+          result_.add("causality", Sentence("{}, although in causal order {} {} it only later.",
+                                            read_text(reader, version), txn_of(writer).client(),
+                                            history_.write_verb()));
       }
     }
   }
@@ -204,15 +204,14 @@ class CausalityChecker {
   void report(const Constraint& constraint) {
     const std::string value = short_json(history_.value_of(constraint.earlier));
     const std::string missing = history_.has_lists ? " without " + value : "";
-    collector_.add("causality",
-                   Sentence("{}{}, although in causal order {} had already {} {} there.",
-                            read_text(constraint.reader, constraint.version), missing,
-                            txn_of(writer_[constraint.earlier]).client(),
-                            history_.has_lists ? "appended" : "written", value));
+    result_.add("causality", Sentence("{}{}, although in causal order {} had already {} {} there.",
+                                      read_text(constraint.reader, constraint.version), missing,
+                                      txn_of(writer_[constraint.earlier]).client(),
+                                      history_.has_lists ? "appended" : "written", value));
   }
 
   const TxnHistory& history_;
-  AnomalyCollector& collector_;
+  CheckResult& result_;
 
   // By transaction.
   std::vector<std::size_t> process_;
@@ -229,8 +228,8 @@ class CausalityChecker {
 
 }  // namespace
 
-void find_causality_violations(const TxnHistory& history, AnomalyCollector& collector) {
-  CausalityChecker(history, collector).run();
+void find_causality_violations(const TxnHistory& history, CheckResult& result) {
+  CausalityChecker(history, result).run();
 }
 
 }  // namespace eddy

@@ -63,8 +63,8 @@ TxnHistory read_append_txns(const History& history) {
 
 class ListChecker {
  public:
-  ListChecker(const TxnHistory& history, AnomalyCollector& collector)
-      : history_(history), collector_(collector), longest_(history.keys.size()) {
+  ListChecker(const TxnHistory& history, CheckResult& result)
+      : history_(history), result_(result), longest_(history.keys.size()) {
     for (const Txn& txn : history_.txns)
       for (const MicroOp& micro_op : txn.completed) {
         List& longest = longest_[history_.key_number(micro_op.version)];
@@ -136,12 +136,12 @@ class ListChecker {
                        history_.key_of(element), history_.value_of(element)));
         if (writer->second->failed()) dirty = element;
         if (dirty < 0 || !writer->second->ok()) continue;
-        collector_.add("dirty-update",
-                       Sentence("{} appended {} to key {} after {}, which {} appended in a "
-                                "transaction that failed.",
-                                writer->second->client(), history_.value_text(element),
-                                history_.key_text(element), history_.value_text(dirty),
-                                writers[dirty]->client()));
+        result_.add("dirty-update",
+                    Sentence("{} appended {} to key {} after {}, which {} appended in a "
+                             "transaction that failed.",
+                             writer->second->client(), history_.value_text(element),
+                             history_.key_text(element), history_.value_text(dirty),
+                             writers[dirty]->client()));
         dirty = -1;
       }
     }
@@ -153,9 +153,9 @@ class ListChecker {
     const List& longest = longest_[key];
     if (std::equal(read.elements.begin(), read.elements.end(), longest.begin())) return;
     if (!incompatible_keys_.insert(key).second) return;
-    collector_.add("incompatible-order",
-                   Sentence("{}, which is not a prefix of {}, another list that was read.",
-                            read_text(txn, read), history_.list_of(longest)));
+    result_.add("incompatible-order",
+                Sentence("{}, which is not a prefix of {}, another list that was read.",
+                         read_text(txn, read), history_.list_of(longest)));
   }
 
   /// `duplicate-elements`: a list contains an element twice.
@@ -168,9 +168,9 @@ class ListChecker {
     const Json& first = history_.value_of(repeated[0]);
     // Elle sorts them, and throws if they have no order.
     for (const int element : repeated) compare_values(first, history_.value_of(element));
-    collector_.add("duplicate-elements",
-                   Sentence("{}, which has {} more than once, though it was appended once.",
-                            read_text(txn, read), mention_value(first)));
+    result_.add("duplicate-elements",
+                Sentence("{}, which has {} more than once, though it was appended once.",
+                         read_text(txn, read), mention_value(first)));
   }
 
   /// `future-read`: a transaction read what it appends later.
@@ -180,9 +180,9 @@ class ListChecker {
       if (micro_op.is_write) later.erase(micro_op.version);
       for (const int element : micro_op.elements) {
         if (!later.contains(element)) continue;
-        return collector_.add("future-read",
-                              Sentence("{}, which has {} before the transaction itself appends it.",
-                                       read_text(txn, micro_op), history_.value_text(element)));
+        return result_.add("future-read",
+                           Sentence("{}, which has {} before the transaction itself appends it.",
+                                    read_text(txn, micro_op), history_.value_text(element)));
       }
     }
   }
@@ -207,7 +207,7 @@ class ListChecker {
                            std::equal(expected.end.rbegin(), expected.end.rend(), list.rbegin());
       const bool fits = expected.is_whole ? !micro_op.is_null && list == expected.end : has_end;
       if (!fits && !expected.is_null)
-        return collector_.add(
+        return result_.add(
             "internal", Sentence("{}, but after its own reads and appends the list should {} {}.",
                                  read_text(txn, micro_op), expected.is_whole ? "be" : "end with",
                                  history_.list_of(expected.end)));
@@ -226,7 +226,7 @@ class ListChecker {
       const auto missing =
           std::ranges::find_if(expected, [&](int element) { return !seen.contains(element); });
       if (missing == expected.end()) continue;
-      collector_.result.add_strict_only(
+      result_.add_strict_only(
           "forgotten-element",
           Sentence("{} read a list from key {} that lacks {}, though the process had already read "
                    "or appended it.",
@@ -240,7 +240,7 @@ class ListChecker {
   }
 
   const TxnHistory& history_;
-  AnomalyCollector& collector_;
+  CheckResult& result_;
   std::vector<List> longest_;  ///< the longest list that was read, by key
   std::set<int> incompatible_keys_;
   /// What the ok transactions of each process have read or appended, by key.
@@ -248,11 +248,11 @@ class ListChecker {
 };
 
 CheckResult check_txn_list_append(const History& history, const CheckOptions& options) {
-  AnomalyCollector collector(options);
+  CheckResult result;
   const TxnHistory txns = read_append_txns(history);
-  ListChecker checker(txns, collector);
+  ListChecker checker(txns, result);
   checker.find_anomalies();
-  return check_txns(txns, checker.order_versions(), collector);
+  return check_txns(txns, checker.order_versions(), options, result);
 }
 
 std::vector<KeyedElement> list_elements(const Op& op) {

@@ -65,14 +65,14 @@ std::vector<std::vector<int>> cyclic_versions(const VersionOrder& order) {
 
 /// `internal`: a read differs from the last access of the key in the same transaction. A null that
 /// was read before does not count, as in Elle.
-void find_internal(const TxnHistory& history, const Txn& txn, AnomalyCollector& collector) {
+void find_internal(const TxnHistory& history, const Txn& txn, CheckResult& result) {
   std::map<int, const MicroOp*> last_accesses;  // by key
   for (const MicroOp& micro_op : txn.completed) {
     const MicroOp* const before =
         std::exchange(last_accesses[history.key_number(micro_op.version)], &micro_op);
     if (!before || micro_op.is_write) continue;
     if (before->version == micro_op.version || history.is_initial(before->version)) continue;
-    return collector.add(
+    return result.add(
         "internal",
         Sentence("{} right after it had {} {} there.", history.read_text(txn, micro_op.version),
                  before->is_write ? "written" : "read", history.value_text(before->version)));
@@ -130,7 +130,6 @@ bool has_mixed_key_types(const TxnHistory& history) {
 }
 
 CheckResult check_txn_rw_register(const History& history, const CheckOptions& options) {
-  AnomalyCollector collector(options);
   const TxnHistory txns = read_register_txns(history);
   const VersionOrder order = order_register_versions(txns);
   for (int version = 0; version < std::ssize(txns.versions); ++version)
@@ -142,16 +141,17 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
   if (has_mixed_key_types(txns))
     throw CheckerError("mixed-key-types", "the keys of the history have different JSON types");
 
-  for (const Txn& txn : txns.successful) find_internal(txns, txn, collector);
+  CheckResult result;
+  for (const Txn& txn : txns.successful) find_internal(txns, txn, result);
   for (const std::vector<int>& versions : order.cyclic) {
-    collector.add("cyclic-versions",
-                  Sentence("key {} cannot have had the values {} in any order: each was read by a "
-                           "transaction that then wrote another one.",
-                           txns.key_text(versions.front()), txns.list_of(versions)));
+    result.add("cyclic-versions",
+               Sentence("key {} cannot have had the values {} in any order: each was read by a "
+                        "transaction that then wrote another one.",
+                        txns.key_text(versions.front()), txns.list_of(versions)));
   }
-  find_unwritten_reads(txns, collector.result);
-  find_forgotten_keys(txns, collector.result);
-  return check_txns(txns, order, collector);
+  find_unwritten_reads(txns, result);
+  find_forgotten_keys(txns, result);
+  return check_txns(txns, order, options, result);
 }
 
 /// One node's accesses to one register.
