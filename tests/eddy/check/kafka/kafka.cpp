@@ -331,25 +331,6 @@ TxnGraph build_graph(const KafkaHistory& history) {
   return graph;
 }
 
-void add_cycle(const KafkaHistory& history, const std::vector<Dependency>& cycle,
-               CheckResult& result) {
-  Sentence sentence;
-  for (const Dependency& step : cycle) {
-    const KafkaOp& op = history.ops[step.from];
-    const KafkaOp& next = history.ops[step.to];
-    if (step.type == EdgeType::wr) {
-      const auto polled = std::ranges::find_if(
-          next.polls, [&](const auto& each) { return each.message->sender == &op; });
-      sentence += Sentence("{} sent {}, which {} polled; ", op.client(), polled->message->name(),
-                           next.client());
-    } else {
-      sentence += Sentence("{} had ended before {} began; ", op.client(), next.client());
-    }
-  }
-  result.add(cycle_name(cycle), sentence + "no order of the operations allows this.",
-             Symptom::cycle);
-}
-
 /// Finds dependency cycles between operations.
 void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   const TxnGraph graph = build_graph(history);
@@ -365,7 +346,10 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
            graph, {{Phenomenon::g1c, Order::data_only}, {Phenomenon::g1c, Order::realtime}})) {
     const int group = groups[cycle.steps[0].from];
     if (!reported.insert(group).second) continue;
-    add_cycle(history, cycle.steps, result);
+    Sentence sentence = "a message was polled before it could have been sent.";
+    for (const Dependency& step : cycle.steps)
+      sentence += mention(*history.ops[step.from].completion, "");
+    result.add(cycle_name(cycle.steps), sentence, Symptom::cycle);
     const auto size = std::count(groups.begin(), groups.begin() + graph.txn_count, group);
     result.add(cycle.cycle_class.order == Order::data_only ? "PL-2-cycle-exists"
                                                            : "strong-PL-2-cycle-exists",

@@ -92,8 +92,8 @@ TEST_CASE("kafka's errors are explained") {
       "nonmonotonic-poll: process 1 polled message 3 of key k (offset 2) right after 3 (offset 2), "
       "but offsets must increase.");
   CHECK(first_finding(check_log("1 poll 0 1; 0 send 0 1")) ==
-        "G1c-realtime: process 1 had ended before process 0 began; process 0 sent message 1 of key "
-        "k, which process 1 polled; no order of the operations allows this.");
+        "G1c-realtime: a message was polled before it could have been sent.");
+  CHECK(check_log("1 poll 0 1; 0 send 0 1").findings.at("G1c-realtime")[0].operations.size() == 2);
 }
 
 TEST_CASE("a history that Maelstrom's checker cannot judge is unknown") {
