@@ -14,12 +14,12 @@ using OpSet = std::bitset<256>;
 /// A state that explains the history so far. In this file, a write may also be a cas.
 struct Configuration {
   std::size_t value = 0;  ///< of the register
-  OpSet linearized;       ///< open writes that have taken effect and will end
+  OpSet linearized = {};  ///< open writes that have taken effect and will end
   /// Open reads that have not found their value yet, and writes without an end that have taken
   /// effect. A configuration with fewer of these allows more continuations.
-  OpSet pending;
-  std::vector<LinearizabilityResult::Step>
-      order;  ///< the last steps that led here, if they are kept
+  OpSet pending = {};
+  /// The last steps that led here, if they are kept.
+  std::vector<LinearizabilityResult::Step> order = {};
 };
 
 /// A set of configurations in which none subsumes another.
@@ -67,9 +67,8 @@ class Search {
         max_configurations_(max_configurations),
         keeps_orders_(keeps_orders),
         earlier_equivalents_(ops.size()),
-        slot_(ops.size()) {
-    configurations_.push_back({.value = initial, .linearized = {}, .pending = {}, .order = {}});
-  }
+        slot_(ops.size()),
+        configurations_(1, Configuration{initial}) {}
 
   LinearizabilityResult run() {
     std::vector<std::pair<std::size_t, std::uint32_t>> events;  // position and operation
@@ -80,12 +79,12 @@ class Search {
     }
     std::ranges::sort(events);
     for (const auto& [position, op] : events) {
-      const bool begins = position == ops_[op].call;
-      if (begins && used_slots_.all()) return {.verdict = Verdict::unknown};
-      if (begins)
+      if (position == ops_[op].call) {
+        if (used_slots_.all()) return {.verdict = Verdict::unknown};
         begin(op);
-      else if (const auto verdict = end(op); verdict != Verdict::valid)
+      } else if (const Verdict verdict = end(op); verdict != Verdict::valid) {
         return failure(verdict, op);
+      }
     }
     return {};
   }
@@ -186,7 +185,6 @@ class Search {
   }
 
   LinearizabilityResult failure(Verdict verdict, std::uint32_t op) const {
-    if (verdict == Verdict::unknown) return {.verdict = verdict};
     LinearizabilityResult found = {.verdict = verdict, .stuck = op};
     for (const Configuration& configuration : configurations_)
       found.orders.try_emplace(configuration.value, configuration.order);

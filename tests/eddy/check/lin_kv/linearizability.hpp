@@ -8,6 +8,8 @@
 
 #include "tests/eddy/check/findings.hpp"
 
+// Decides whether the operations on one register are linearizable.
+
 namespace eddy {
 
 /// An operation on a register. Values are interned as numbers.
