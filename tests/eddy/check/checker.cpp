@@ -1,6 +1,5 @@
 #include "tests/eddy/check/checker.hpp"
 
-#include <algorithm>
 #include <stdexcept>
 #include <utility>
 

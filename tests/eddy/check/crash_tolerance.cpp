@@ -58,7 +58,8 @@ History history_of_survivors(History history) {
     op.type = OpType::info;
     op.value = invocation.value;
     // An unknown outcome ends a process, so move the operation to an unused process.
-    op.process = invocation.process = (std::int64_t{1} << 40) + op.index;
+    op.process = (std::int64_t{1} << 40) + op.index;
+    invocation.process = op.process;
   }
   return history;
 }

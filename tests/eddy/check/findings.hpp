@@ -20,7 +20,7 @@ enum class Symptom {
   missing_value,    ///< a read of a set did not return the value
   low_sum,          ///< a final read returned less than the adds sum to
   skipped_message,  ///< a poll skipped the value
-  cycle,            ///< the operations form a cycle; key and value belong to its first step
+  cycle,            ///< the operations form a cycle; key and value belong to one step
 };
 
 /// What a finding is about, for the report and the shrinker. Null means "does not apply".
@@ -80,36 +80,11 @@ Sentence client_of(const Op& op);
 Sentence mention_key(const Json& key);
 Sentence mention_value(const Json& value);
 
-/// Ordered by severity.
+/// The outcome of a check, from best to worst.
 enum class Verdict { valid, unknown, invalid };
 
 /// Returns true, "unknown" or false, as in Maelstrom's results.
 Json to_json(Verdict verdict);
-
-/// How a node ended a test early. Shrinking preserves the kind.
-enum class FailureKind {
-  // It did not start.
-  broken_start,
-  init_unanswered,
-  no_init_ok,
-  setup_failed,
-  // It died.
-  exited,
-  killed,
-  closed_output,
-  broken_invariant,
-  // It violated the protocol.
-  empty_line,
-  no_newline,
-  not_a_message,
-  unknown_destination,
-  // It exceeded one of eddy's limits.
-  flood,
-  input_unread,
-  unreadable_file,
-  endless_computation,
-  endless_events,
-};
 
 /// What a finding means for the verdict, in increasing order.
 enum class Severity {
@@ -143,6 +118,7 @@ inline constexpr char silenced[] = "silenced";
 inline constexpr char lost[] = "lost";
 }  // namespace finding_kind
 
+/// The findings and metrics of one check.
 struct CheckResult {
   std::map<std::string, std::vector<Finding>> findings = {};  ///< the first eight of each kind
   Json metrics = Json::object();                              ///< statistics for results.json

@@ -1,7 +1,6 @@
 #include "tests/eddy/check/results.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 #include "tests/eddy/check/explanations.hpp"
@@ -13,8 +12,8 @@ namespace {
 bool is_refusal(const Op& op) {
   static const Strings refusals = {"abort", "key-does-not-exist", "key-already-exists",
                                    "precondition-failed", "txn-conflict"};
-  return op.type == OpType::fail &&
-         std::ranges::any_of(refusals, std::bind_front(&Op::has_error, &op));
+  const auto is_error = [&](const std::string& name) { return op.has_error(name); };
+  return op.type == OpType::fail && std::ranges::any_of(refusals, is_error);
 }
 
 Json explanation_json(const Explanation& explanation) {

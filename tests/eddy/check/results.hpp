@@ -55,6 +55,31 @@ inline constexpr char causes_source[] = "causes";  ///< may explain anomalies, b
 
 using ChecksByName = std::map<std::string, CheckResult>;
 
+/// How a node ended a test early. Shrinking preserves the kind.
+enum class FailureKind {
+  // It did not start.
+  broken_start,
+  init_unanswered,
+  no_init_ok,
+  setup_failed,
+  // It died.
+  exited,
+  killed,
+  closed_output,
+  broken_invariant,
+  // It violated the protocol.
+  empty_line,
+  no_newline,
+  not_a_message,
+  unknown_destination,
+  // It exceeded one of eddy's limits.
+  flood,
+  input_unread,
+  unreadable_file,
+  endless_computation,
+  endless_events,
+};
+
 /// The results of all checks of one history.
 struct Results {
   Verdict verdict = Verdict::valid;       ///< the worst verdict of any check

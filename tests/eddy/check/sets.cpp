@@ -190,7 +190,8 @@ CheckResult check_set_full(const History& history, const std::string& add) {
   add_values("stale", stale, result.metrics);
   add_values("never-read", never_read, result.metrics);
   if (!stable.empty()) {
-    const Json& ms = result.metrics["stable-latencies"] = latency_quantiles(stable);
+    const Json ms = latency_quantiles(stable);
+    result.metrics["stable-latencies"] = ms;
     result.summary = fmt::format("stable      median {}, max {} ms; {} lost, {} stale\n",
                                  ms["0.5"].dump(), ms["1"].dump(), lost.size(), stale.size());
   }

@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "glomers/message.hpp"
-#include "tests/eddy/check/findings.hpp"
+#include "tests/eddy/check/results.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/latency.hpp"
 

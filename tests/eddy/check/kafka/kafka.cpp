@@ -2,7 +2,6 @@
 // reordered.
 
 #include <set>
-#include <unordered_map>
 #include <utility>
 
 #include "tests/eddy/check/built_in.hpp"
@@ -53,7 +52,7 @@ void find_inconsistent_offsets(const KafkaLog& log, CheckResult& result) {
 void find_lost_writes(const KafkaLog& log, CheckResult& result) {
   std::int64_t last_polled = -1;
   for (const KafkaMessage& message : log.messages)
-    if (message.polled && !message.offsets.empty())
+    if (message.is_polled_with_offset())
       last_polled = std::max(last_polled, message.offsets.begin()->first);
   for (const KafkaMessage& message : log.messages) {
     // Maelstrom's checker does not notice that null or false was polled.
@@ -190,23 +189,19 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
   if (!history.has_clients)
     return result.set_unknown("null-pointer", "the history has no operation of a client.");
   for (const KafkaLog& log : history.logs)
-    if (const std::int64_t last = log.slots.empty() ? 0 : log.slots.rbegin()->first;
-        last > 100'000'000)
+    if (!log.slots.empty() && log.slots.rbegin()->first > 100'000'000)
       return result.set_unknown(
           "far-offsets",
           Sentence("{} has offset {}, and Maelstrom's checker gives up, because it makes a "
                    "table of that length. Count offsets from 0, without large gaps.",
-                   log.name(), last));
-  const auto was_polled = [](const KafkaMessage& message) {
-    return message.polled && !message.offsets.empty();
-  };
+                   log.name(), log.slots.rbegin()->first));
   const auto has_acknowledged = [](const KafkaLog& log) {
     return std::ranges::any_of(log.messages, &KafkaMessage::acknowledged);
   };
   const KafkaLog* never_polled = nullptr;
   for (const KafkaOp& op : history.ops)
     for (const KafkaLog* log : op.empty_polls)
-      if (op.ok() && std::ranges::none_of(log->messages, was_polled) &&
+      if (op.ok() && std::ranges::none_of(log->messages, &KafkaMessage::is_polled_with_offset) &&
           (!never_polled || (has_acknowledged(*log) && !has_acknowledged(*never_polled))))
         never_polled = log;
   if (never_polled) {
@@ -357,14 +352,12 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   }
 }
 
-/// Adds the metric "worst-realtime-lag": the longest time that a poll lagged behind, in seconds.
-void add_worst_lag(const KafkaHistory& history, CheckResult& result) {
+/// Returns the longest time that a poll lagged behind, in seconds.
+double worst_lag_s(const KafkaHistory& history) {
   std::int64_t worst_ns = 0;
   for (const KafkaLag& lag : find_lags(history))
     worst_ns = std::max(worst_ns, lag.poll->invocation->time_ns - lag.known_since_ns);
-  const double worst_s = static_cast<double>(worst_ns) / 1e9;
-  result.metrics["worst-realtime-lag"]["lag"] = worst_s;
-  result.summary = fmt::format("lag         at most {:.2f} s\n", worst_s);
+  return static_cast<double>(worst_ns) / 1e9;
 }
 
 CheckResult check_kafka(const History& history, const CheckOptions&) {
@@ -391,12 +384,12 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   Strings bad = errors;
   std::erase(bad, "int-send-skip");
   result.metrics = {{"error-types", errors}, {"bad-error-types", bad}, {"counts", Json::object()}};
-  add_worst_lag(kafka, result);
   for (const std::string& kind : errors)
-    if (kind == "unseen")
-      result.metrics["unseen"] = unseen;
-    else
-      result.metrics["counts"][kind] = result.count(kind);
+    if (kind != "unseen") result.metrics["counts"][kind] = result.count(kind);
+  if (!unseen.empty()) result.metrics["unseen"] = unseen;
+  const double lag_s = worst_lag_s(kafka);
+  result.metrics["worst-realtime-lag"]["lag"] = lag_s;
+  result.summary = fmt::format("lag         at most {:.2f} s\n", lag_s);
   return result;
 }
 

@@ -47,6 +47,7 @@ struct KafkaMessage {
   bool send_failed = false;
   bool polled = false;  ///< a successful poll returned it
 
+  bool is_polled_with_offset() const { return polled && !offsets.empty(); }
   std::int64_t last_offset() const { return offsets.rbegin()->first; }
   Sentence name() const;  ///< "message 7 of key 3"
 };

@@ -21,21 +21,12 @@ struct PathState {
 
 /// Whether a path of this class may leave the state by an edge of this type.
 bool allows(CycleClass kind, PathState state, EdgeType type) {
-  switch (type) {
-    case EdgeType::ww:
-    case EdgeType::auxiliary:
-      return true;
-    case EdgeType::wr:
-      return kind.phenomenon >= Phenomenon::g1c;
-    case EdgeType::rw:
-      return kind.phenomenon == Phenomenon::g2 ||
-             (kind.phenomenon == Phenomenon::nonadjacent && !state.after_rw);
-    case EdgeType::process:
-      return kind.order == Order::process;
-    case EdgeType::realtime:
-      return kind.order == Order::realtime;
-  }
-  return false;
+  if (type == EdgeType::process) return kind.order == Order::process;
+  if (type == EdgeType::realtime) return kind.order == Order::realtime;
+  if (type == EdgeType::wr) return kind.phenomenon >= Phenomenon::g1c;
+  if (type != EdgeType::rw) return true;
+  return kind.phenomenon == Phenomenon::g2 ||
+         (kind.phenomenon == Phenomenon::nonadjacent && !state.after_rw);
 }
 
 /// Returns the state that the edge leads to.

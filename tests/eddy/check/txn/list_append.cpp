@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <utility>
 
 #include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/txn/anomalies.hpp"

@@ -1,6 +1,5 @@
 // The txn-rw-register checker: elle.rw-register with :wfr-keys?, as Maelstrom runs it.
 
-#include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
@@ -120,13 +119,10 @@ void find_forgotten_keys(const TxnHistory& history, CheckResult& result) {
 }
 
 bool has_mixed_key_types(const TxnHistory& history) {
-  for (std::size_t i = 1; i < history.keys.size(); ++i) {
-    const Json& first = history.keys.value(0);
-    const Json& key = history.keys.value(i);
-    if (is_integer(key) != is_integer(first)) return true;
-    if (!is_integer(key) && std::string_view(key.type_name()) != first.type_name()) return true;
-  }
-  return false;
+  std::set<std::string> types;
+  for (std::size_t i = 0; i < history.keys.size(); ++i)
+    types.insert(is_integer(history.keys.value(i)) ? "integer" : history.keys.value(i).type_name());
+  return types.size() > 1;
 }
 
 CheckResult check_txn_rw_register(const History& history, const CheckOptions& options) {
