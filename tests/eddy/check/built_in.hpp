@@ -2,7 +2,7 @@
 
 #include "tests/eddy/check/checker.hpp"
 
-// The checkers of the built-in workloads. Use them through find_checker().
+// The checkers of the built-in workloads. Use them through find_checker(), which lists them.
 
 namespace eddy {
 
