@@ -23,12 +23,6 @@ void Network::add(const std::string& id, Role role, OnReceive on_receive) {
   receivers_[id] = {.role = role, .on_receive = std::move(on_receive)};
 }
 
-void Network::remove(const std::string& id) {
-  Receiver& receiver = receivers_.at(id);
-  receiver.on_receive = nullptr;
-  receiver.removed_at = loop_.now();
-}
-
 void Network::set_status(const std::string& id, Status status) {
   Receiver& receiver = receivers_.at(id);
   receiver.status = status;
@@ -180,12 +174,11 @@ void Network::deliver(Receiver& receiver, const Envelope& envelope) {
   const bool accepts =
       receiver.status == Status::up ||
       (receiver.status == Status::paused && receiver.received_in_pause++ < max_backlog);
-  if (!receiver.on_receive || !accepts) return report(NetworkEvent::Kind::lost, envelope);
+  if (receiver.removed_at || !accepts) return report(NetworkEvent::Kind::lost, envelope);
   if (envelope.kind == Traffic::Kind::client)
     receivers_.at(envelope.message->src).last_latency = loop_.now() - envelope.sent_at;
   report(NetworkEvent::Kind::received, envelope);
-  const OnReceive on_receive = receiver.on_receive;  // a copy, as a client may remove itself
-  on_receive(*envelope.message);
+  receiver.on_receive(*envelope.message);
 }
 
 void Network::release(const std::string& id) {

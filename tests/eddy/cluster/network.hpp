@@ -108,7 +108,7 @@ class Network {
 
   void add(const std::string& id, Role role, OnReceive on_receive);
   /// Removes a client. Later messages to it are lost, which is not an error.
-  void remove(const std::string& id);
+  void remove(const std::string& id) { receivers_.at(id).removed_at = loop_.now(); }
   void set_status(const std::string& id, Status status);
   /// Delivers the messages that arrived while the node was dead, before all others.
   void deliver_backlog(const std::string& id);
@@ -150,7 +150,7 @@ class Network {
 
   struct Receiver {
     Role role = Role::client;
-    OnReceive on_receive = nullptr;                                 ///< null: removed
+    OnReceive on_receive = nullptr;
     std::map<std::pair<Time, std::uint64_t>, Envelope> queue = {};  ///< by due time, then arrival
     std::vector<Envelope> held = {};
     bool busy = false;     ///< has taken a message from the queue

@@ -153,15 +153,14 @@ Service lin_tso() {
 }
 
 void add_services(Network& network, Random random) {
-  const auto add = [&network](const std::string& id, Service service) {
-    const auto shared = std::make_shared<Service>(std::move(service));
-    network.add(id, Network::Role::service, [&network, id, shared](const Message& request) {
+  const auto add = [&network](const std::string& id, const Service& service) {
+    network.add(id, Network::Role::service, [&network, id, service](const Message& request) {
       std::optional<Json> reply;
       if (network.faults().refusing_services)
         reply.emplace(
             RpcError(ErrorCode::temporarily_unavailable, id + " refuses for now").to_body());
       else
-        reply = (*shared)(request);
+        reply = service(request);
       if (!reply) return;
       (*reply)["in_reply_to"] = field(request, "msg_id");  // of any type
       network.send({id, request.src, std::move(*reply)});
