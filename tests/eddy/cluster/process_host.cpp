@@ -50,7 +50,7 @@ void ProcessHost::start() {
   loop_.watch(log_fd_, POLLIN, [this] { read_log(); });
   exit_fd_ = open_process(pid);
   // End of file is not enough to detect an exit: a child may keep the standard output open.
-  if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { drain_and_fail(); });
+  if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { handle_exit(); });
 }
 
 pid_t ProcessHost::start_process(const Strings& command, Streams streams) {
@@ -125,7 +125,7 @@ void ProcessHost::read_output() {
     fail(FailureKind::no_newline,
          fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
          partial_line_);
-  if (has_ended && is_running()) handle_exit();
+  if (has_ended) handle_exit();
 }
 
 void ProcessHost::handle_line(const std::string& line) {
@@ -154,13 +154,10 @@ void ProcessHost::read_log() {
 }
 
 /// Handles the remaining output of a process that has exited, and then reports the exit.
-void ProcessHost::drain_and_fail() {
+void ProcessHost::handle_exit() {
   read_pending(output_fd_, partial_line_);
   for (const std::string& line : take_lines(partial_line_)) handle_line(line);
-  if (is_running()) handle_exit();
-}
-
-void ProcessHost::handle_exit() {
+  if (!is_running()) return;  // a fault has killed it meanwhile
   const std::string line = partial_line_;
   const int status = shut_down(/*is_exiting=*/true);  // the output closes just before the exit
   if (WIFEXITED(status))

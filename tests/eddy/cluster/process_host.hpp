@@ -45,8 +45,7 @@ class ProcessHost : public NodeHost {
   bool is_running() const { return output_fd_ >= 0; }
   int shut_down(bool is_exiting);
   void handle_line(const std::string& line);
-  void drain_and_fail();
-  [[noreturn]] void handle_exit();
+  void handle_exit();
   void close_file(int& fd);
 
   PollLoop& loop_;
