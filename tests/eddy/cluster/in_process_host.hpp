@@ -1,5 +1,7 @@
 #pragma once
 
+// Runs a node as an object in eddy's own process.
+
 #include <memory>
 #include <string>
 #include <vector>
@@ -11,8 +13,7 @@
 
 namespace eddy {
 
-/// Runs a node as an object in this process. Its handlers take no virtual time. A violated
-/// invariant is thrown as NodeFailure.
+/// The node's handlers take no virtual time. A violated invariant is thrown as NodeFailure.
 class InProcessHost : public NodeHost {
  public:
   /// `lateness` delays its timers, as on a busy machine. `scheduler` may be null.

@@ -157,9 +157,8 @@ bool uses_process_state(const std::string& name) {
                                     "mkstemp", "shm_open", "dlopen"};
   constexpr const char* parts_of_names[] = {"basic_filebuf",  "basic_fstream", "basic_ifstream",
                                             "basic_ofstream", "filesystem",    "_M_start_thread"};
-  return contains(functions, name) || std::ranges::any_of(parts_of_names, [&](const char* part) {
-           return contains(name, part);
-         });
+  const auto is_part = [&](const char* part) { return contains(name, part); };
+  return contains(functions, name) || std::ranges::any_of(parts_of_names, is_part);
 }
 
 std::string demangled(const std::string& name) {

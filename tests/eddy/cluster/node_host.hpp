@@ -121,7 +121,7 @@ class NodeHost {
 using MakeHost =
     std::function<std::unique_ptr<NodeHost>(const std::string& id, NodeHost::OnMessage)>;
 
-/// The wall-clock time at time 0: 2026-01-01T00:00:00Z. Runs must not depend on the real date.
+/// The wall-clock time at time 0: 2026-01-01T00:00:00Z. Trials must not depend on the real date.
 constexpr Time first_wall_clock = std::chrono::seconds(1767225600);
 /// After a restart a node's wall clock may be wrong by this much.
 constexpr Time max_wall_clock_step = std::chrono::seconds(10);

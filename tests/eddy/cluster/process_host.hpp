@@ -1,5 +1,7 @@
 #pragma once
 
+// Runs a node as a child process that reads and writes messages as lines of JSON.
+
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,10 +11,9 @@
 
 namespace eddy {
 
-/// Runs a node as a process that reads and writes messages as lines of JSON. The process leads a
-/// process group, so its children are paused and killed with it. Its working directory starts out
-/// empty and lives as long as this object. If it exits or prints anything but messages, the loop's
-/// run() throws NodeFailure.
+/// The process leads a process group, so its children are paused and killed with it. Its working
+/// directory starts out empty and lives as long as this object. If it exits or prints anything but
+/// messages, the loop's run() throws NodeFailure.
 class ProcessHost : public NodeHost {
  public:
   /// `command` is the program's absolute path and its arguments.

@@ -1,5 +1,7 @@
 #pragma once
 
+// The interface through which the explorer controls the order of events in a simulation.
+
 #include <string>
 
 #include "glomers/message.hpp"
@@ -8,8 +10,7 @@ namespace eddy {
 
 using glomers::Message;
 
-/// Controls the order of events in a simulation. The network calls it around each delivery, and an
-/// in-process host around each run of a node's timers. The explorer uses it to enumerate schedules.
+/// The network calls it around each delivery, and an in-process host around a node's timers.
 class Scheduler {
  public:
   /// What happens to a message that its receiver is ready to handle.
