@@ -84,12 +84,12 @@ void TargetedNemesis::start(const Strings& faults) {
 }
 
 void TargetedNemesis::stop() {
-  is_stopped_ = true;
-  for (TargetedFault& fault : faults_) reset(fault);
+  // Empties faults_ first, so that the messages of resumed nodes trigger nothing.
+  for (TargetedFault& fault : std::exchange(faults_, {})) reset(fault);
 }
 
 void TargetedNemesis::observe(const NetworkEvent& event) {
-  if (is_stopped_ || faults_.empty() || event.kind != NetworkEvent::Kind::sent) return;
+  if (faults_.empty() || event.kind != NetworkEvent::Kind::sent) return;
   const Strings& nodes = context_.cluster.ids();
   const std::string& sender = event.message.src;
   if (!contains(nodes, sender)) return;

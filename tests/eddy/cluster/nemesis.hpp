@@ -2,7 +2,7 @@
 
 // The two nemeses, which decide when to inject and heal faults.
 
-#include <deque>
+#include <list>
 #include <map>
 #include <string>
 #include <vector>
@@ -85,12 +85,11 @@ class TargetedNemesis {
 
   FaultContext context_;
   std::uint64_t seed_;
-  std::deque<TargetedFault> faults_;
+  std::list<TargetedFault> faults_;
   std::map<std::string, double> activity_;  ///< messages sent to peers; older ones count less
   std::map<std::pair<std::string, std::string>, Time> last_sent_;  ///< by sender and type
   std::string disrupted_sender_;  ///< of the last novel message, if it triggered a link fault
   Time last_peer_message_ = Time::min();
-  bool is_stopped_ = false;
 };
 
 }  // namespace eddy
