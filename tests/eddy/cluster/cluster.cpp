@@ -219,10 +219,8 @@ void Cluster::silence_if_misbehaving(Member& member, const Message& message) {
     const auto left_at = network_.removed_at(name);
     if (!left_at) continue;
     const Time late = now - *left_at;
-    if (name == message.dest && late < network_.last_latency_of(name)) {
-      ++violations_.delayed_replies;
-      return;
-    }
+    // The node is not to blame if the network had delayed the request.
+    if (name == message.dest && late < network_.last_latency_of(name)) return;
     const char* const advice =
         *left_at < member.initialized
             ? "The request had waited while the node was dead. Ignore a client's request if its "

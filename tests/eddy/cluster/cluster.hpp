@@ -33,7 +33,6 @@ struct SpoofedSenders {
 /// Violations of the protocol that do not end a test.
 struct Violations {
   std::vector<Silenced> silenced;
-  std::size_t delayed_replies = 0;  ///< late only because the network had delayed the requests
   std::map<std::string, SpoofedSenders> spoofed_senders;  ///< by the node that sent them
 };
 

@@ -42,9 +42,7 @@ bool faults_explain(const Trial& trial, const Results& results) {
     if (results.stats.at(op.f).has_success) continue;
     if (op.has_error("key-does-not-exist") || op.has_error("precondition-failed")) continue;
     const std::int64_t since_ns = invocation.time_ns - recovery_time.count(), until_ns = op.time_ns;
-    const auto overlaps = [&](const FaultSpan& fault) {
-      return fault.overlaps(since_ns, until_ns);
-    };
+    const auto overlaps = [&](const FaultSpan& span) { return span.overlaps(since_ns, until_ns); };
     if (std::ranges::none_of(faults, overlaps)) return false;
   }
   return !faults.empty();
@@ -75,25 +73,14 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
          "Program::has_heartbeats. Probes for a crashed node must back off to a few per second.");
   expect("convergence", trial.converged,
          "120 s after the last operation, nodes returned different values or did not reply.");
-  // For other faults the history does not say which links worked.
-  const bool only_partitions = std::ranges::all_of(
-      options.faults, [](const std::string& fault) { return fault == "partition"; });
+  // The history says which links worked only for partitions. Under targeted ones, a node may
+  // legitimately wait for them to heal.
+  const bool has_deadlines =
+      options.faults.empty() || (options.faults == Strings{"partition"} && !options.targeted);
   const auto& check_propagation = find_workload(options.workload).checker.check_propagation;
-  // Skip the propagation deadlines under targeted faults: a node may legitimately wait for a
-  // partition to heal.
-  const bool is_timed = !options.targeted || options.faults.empty();
-  if (options.strict && is_timed && only_partitions && check_propagation)
+  if (options.strict && has_deadlines && check_propagation)
     checks["propagation"] =
         check_propagation(trial.history, {node_ids(options), glomers::from_ms(options.latency_ms)});
-}
-
-/// Returns the faults that could have taken effect but did not, either by chance or because the
-/// nodes sent no messages that they apply to.
-Strings idle_faults(const Trial& trial) {
-  if (trial.was_explored) return {};
-  Strings idle = possible_faults(trial.options);
-  for (const FaultSpan& span : effective_faults(trial)) std::erase(idle, span.kind->name);
-  return idle;
 }
 
 Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_maelstrom) {
@@ -105,20 +92,16 @@ Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_m
     if (uncorrelated != trial.history.end()) all.push_back(uncorrelated->error_text());
   }
   for (const std::string& note : option_notes(trial.options)) all.push_back(note);
-  if (const Strings idle = idle_faults(trial); results.passed() && !idle.empty())
-    all.push_back(
-        fmt::format("--nemesis {} did nothing in this test: no node or message was affected",
-                    join(idle, ", ")));
+  Strings idle = possible_faults(trial.options);
+  for (const FaultSpan& span : effective_faults(trial)) std::erase(idle, span.kind->name);
+  if (results.passed() && !trial.was_explored && !idle.empty())
+    all.push_back("--nemesis " + join(idle, ", ") +
+                  " did nothing in this test: no node or message was affected");
   all.insert(all.end(), trial.node_notes.begin(), trial.node_notes.end());
   for (const auto& [f, stats] : results.stats)
     if (stats.ok == 0 && stats.refused > 0)
       all.push_back(fmt::format("no `{}` succeeded: the nodes rejected {} of {}", f, stats.refused,
                                 stats.count()));
-  if (const std::size_t count = trial.violations.delayed_replies; count > 0)
-    all.push_back(fmt::format(
-        "{} replies arrived after their clients had timed out, because the network delayed the "
-        "requests. Maelstrom would ignore these nodes from then on",
-        count));
   if (trial.was_busy())
     all.push_back(fmt::format("the machine was busy: latencies may be up to {} ms too high",
                               std::lround(glomers::to_ms(trial.lag))));
@@ -188,14 +171,6 @@ Results results_of_error(const TestOptions& options, const std::string& error) {
   results.verdict = Verdict::invalid;
   results.error = error;
   results.notes = option_notes(options);
-  return results;
-}
-
-Results results_of_failure(const TestOptions& options, const NodeFailure& failure) {
-  Results results = results_of_error(options, failure.what());
-  results.node_failure = failure.kind;
-  results.broken_invariant = failure.invariant;
-  results.explanations = {{{"node failure", failure.what(), {}, {failure.node}}, "error"}};
   return results;
 }
 

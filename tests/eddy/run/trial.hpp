@@ -54,7 +54,6 @@ Results check_trial(const Trial& trial);
 
 /// Returns the results of a test that was aborted by an error.
 Results results_of_error(const TestOptions& options, const std::string& error);
-Results results_of_failure(const TestOptions& options, const NodeFailure& failure);
 
 /// Returns notes about options that have no effect or limit the test, without a final period.
 Strings option_notes(const TestOptions& options);

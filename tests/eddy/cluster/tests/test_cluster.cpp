@@ -296,6 +296,5 @@ TEST_CASE("a reply that is late because of the network does not silence the node
   CHECK(nodes.cluster.violations().silenced.empty());
   nodes.run_for(200ms);
   nodes.n1->send({"n1", "c1", {{"type", "echo_ok"}}});
-  CHECK(nodes.cluster.violations().delayed_replies == 1);
   CHECK(nodes.cluster.violations().silenced.size() == 1);
 }
