@@ -4,28 +4,21 @@
 #include <utility>
 
 namespace eddy {
-namespace {
-
-FaultContext fault_context(const TrialContext& context) {
-  const TestOptions& options = context.trial.options;
-  return {.loop = context.loop,
-          .network = context.network,
-          .cluster = context.cluster,
-          .interval = glomers::from_ms(1000 * options.nemesis_interval_s),
-          .p_loss = options.p_loss,
-          .p_duplicate = options.p_duplicate,
-          .record = std::bind_front(&TrialContext::record_fault, &context)};
-}
-
-}  // namespace
 
 MainPhase::MainPhase(const TrialContext& context, Workers& workers, const RandomStreams& random)
     : context_(context),
       options_(context.trial.options),
       workers_(workers),
       random_(random.load),
-      nemesis_(fault_context(context), random.nemesis),
-      targeted_nemesis_(fault_context(context), random.targeted_nemesis) {
+      faults_{context.loop,
+              context.network,
+              context.cluster,
+              glomers::from_ms(1000 * options_.nemesis_interval_s),
+              options_.p_loss,
+              options_.p_duplicate,
+              std::bind_front(&TrialContext::record_fault, &context)},
+      nemesis_(faults_, random.nemesis),
+      targeted_nemesis_(faults_, random.targeted_nemesis) {
   if (options_.rate > 0)  // the mean gap is clamped, so that it fits into Time
     loads_.push_back({.mean_gap = glomers::from_ms(1000 / std::max(options_.rate, 1e-6))});
   if (const auto interval = context.workload.crash_interval)

@@ -49,6 +49,7 @@ class MainPhase {
   const TestOptions& options_;
   Workers& workers_;
   Random random_;
+  FaultContext faults_;
   Nemesis nemesis_;
   TargetedNemesis targeted_nemesis_;
   std::vector<Load> loads_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace eddy {
 
@@ -53,15 +54,14 @@ void Worker::perform(const Invocation& invocation, std::function<void()> done) {
   if (context_.cluster.has_crashed(node_)) fail_over();
   // As in Jepsen, a client whose operation timed out stays until its worker begins the next one.
   if (needs_client_) open_client();
-  is_idle_ = false;
-  invocation_ = {.process = process_,
-                 .f = invocation.f,
-                 .value = invocation.value,
-                 .final = invocation.final,
-                 .extra = invocation.extra,
-                 .client = port_->client(),
-                 .node = node_};
-  context_.workload.observe(context_.record(invocation_));
+  invocation_ = Op{.process = process_,
+                   .f = invocation.f,
+                   .value = invocation.value,
+                   .final = invocation.final,
+                   .extra = invocation.extra,
+                   .client = port_->client(),
+                   .node = node_};
+  context_.workload.observe(context_.record(*invocation_));
   client_(invocation, *port_, [this, done = std::move(done)](Completion completion) {
     // Defer this, because complete() may destroy the client that is calling.
     context_.loop.after(Time(0), [this, done, ended = std::move(completion)]() mutable {
@@ -72,7 +72,7 @@ void Worker::perform(const Invocation& invocation, std::function<void()> done) {
 }
 
 void Worker::complete(Completion completion) {
-  Op op = std::move(invocation_);
+  Op op = *std::exchange(invocation_, std::nullopt);
   op.type = completion.type;
   op.value = std::move(completion.value);
   op.error = std::move(completion.error);
@@ -84,7 +84,6 @@ void Worker::complete(Completion completion) {
     process_ += context_.worker_count;
     needs_client_ = !context_.workload.reusable_clients;
   }
-  is_idle_ = true;
 }
 
 }  // namespace eddy

@@ -5,6 +5,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "tests/eddy/run/network_port.hpp"
@@ -43,7 +44,7 @@ class Worker {
   /// Begins an operation. The worker must be idle.
   void perform(const Invocation& invocation, std::function<void()> done);
 
-  bool is_idle() const { return is_idle_; }
+  bool is_idle() const { return !invocation_; }
   const std::string& node() const { return node_; }
   int number() const { return static_cast<int>(process_ % context_.worker_count); }
 
@@ -58,9 +59,8 @@ class Worker {
   std::unique_ptr<NetworkPort> port_;
   Ports old_ports_;  ///< to crashed nodes
   Client client_;
-  bool needs_client_ = false;  ///< the next operation needs a new client
-  bool is_idle_ = true;
-  Op invocation_;  ///< of the operation in flight
+  bool needs_client_ = false;     ///< the next operation needs a new client
+  std::optional<Op> invocation_;  ///< of the operation in flight
 };
 
 using Workers = std::deque<Worker>;

@@ -14,7 +14,6 @@
 #include <iostream>
 #include <memory>
 
-#include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
@@ -144,13 +143,11 @@ CustomRequests read_requests(const Strings& command, std::size_t count) {
       throw UsageError(fmt::format("`{}` printed line {}, {}: {}", name, number, abbreviate(line),
                                    error.what()));
     }
-    if (requests.set_up.size() + requests.final_operations.size() > max_other_requests)
-      throw UsageError(fmt::format("`{}` printed more than {} `setup` and `final` requests", name,
-                                   max_other_requests));
-    return requests.load.size() < count;
+    return requests.load.size() < count && number <= requests.load.size() + max_other_requests;
   });
   require(failure.empty(), failure);
-  require(!requests.load.empty(), fmt::format("`{}` printed no requests for the load", name));
+  require(!requests.load.empty(),
+          fmt::format("`{}` printed no requests for the load in {} lines", name, number));
   return requests;
 }
 

@@ -118,7 +118,7 @@ TEST_CASE("a program that prints no requests is refused, with the reason") {
   CHECK(contains(error_of("echo '{\"type\": \"read\"}'; echo oops"), "` printed line 2, oops: "));
   CHECK(contains(error_of("echo '{\"a\": 1}'"), "a request is an object with a `type`"));
   CHECK(contains(error_of("while :; do echo '{\"final\": {\"type\": \"read\"}}'; done"),
-                 "more than 10000 `setup` and `final` requests"));
+                 "no requests for the load in 10001 lines"));
   CHECK(contains(error_of("tr '\\0' x < /dev/zero"), "prints without newlines"));
 }
 
