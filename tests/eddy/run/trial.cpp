@@ -115,10 +115,9 @@ Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_m
 
 Strings option_notes(const TestOptions& options) {
   Strings notes = options.notes;
-  if (const Strings idle = impossible_faults(options); !idle.empty())
+  if (options.node_count == 1 && contains(options.faults, "partition"))
     notes.push_back(
-        fmt::format("--nemesis {} did nothing: with one node there is no link between nodes",
-                    join(idle, ", ")));
+        "--nemesis partition did nothing: with one node there is no link between nodes");
   if (const std::string reason = why_module_is_traced(options); !reason.empty())
     notes.push_back(reason);
   if (is_traced(options) && !why_not_repeatable().empty()) notes.push_back(why_not_repeatable());
