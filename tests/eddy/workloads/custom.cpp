@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
@@ -93,9 +91,11 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
 
 /// What a program has printed for one test.
 struct CustomRequests {
-  std::vector<Request> set_up;
-  std::vector<Invocation> load;  ///< at least as many as the test may need, or all
-  std::vector<Invocation> final_operations;
+  Strings command;
+  std::size_t count;  ///< the size of `load`, unless the program printed fewer requests
+  std::vector<Request> set_up = {};
+  std::vector<Invocation> load = {};
+  std::vector<Invocation> final_operations = {};
 };
 
 /// Converts a request body to an operation: `type` becomes its name, and the rest its value.
@@ -133,7 +133,7 @@ void add_request(const std::string& line, CustomRequests& requests) {
 CustomRequests read_requests(const Strings& command, std::size_t count) {
   constexpr std::size_t max_other_requests = 10'000;  // the output may be infinite
   const std::string name = join(command, " ");
-  CustomRequests requests;
+  CustomRequests requests = {command, count};
   std::size_t number = 0;
   const std::string failure = read_lines_from(command, "", 30s, [&](const std::string& line) {
     ++number;
@@ -148,17 +148,6 @@ CustomRequests read_requests(const Strings& command, std::size_t count) {
   require(failure.empty(), failure);
   require(!requests.load.empty(),
           fmt::format("`{}` printed no requests for the load in {} lines", name, number));
-  return requests;
-}
-
-/// Caches the last result of read_requests(), because shrinking reruns one seed many times.
-std::shared_ptr<const CustomRequests> requests_of(const Strings& command, std::size_t count) {
-  static std::pair<Strings, std::size_t> last;
-  static std::shared_ptr<const CustomRequests> requests;
-  if (last.first != command || last.second < count) {
-    requests = std::make_shared<const CustomRequests>(read_requests(command, count));
-    last = {command, count};
-  }
   return requests;
 }
 
@@ -207,37 +196,53 @@ Sentence sentence_of(const std::string& text, const History& history) {
 Workload make_custom(const std::string& file, const WorkloadOptions& options) {
   Strings command = {file, "requests", std::to_string(options.seed)};
   command.insert(command.end(), options.nodes.begin(), options.nodes.end());
-  const auto requests = requests_of(command, options.max_operations);
-  const auto next = [requests, sent = std::size_t{0}](int, Random&) mutable {
+  // The last output is cached, because shrinking and exploring rerun one seed many times.
+  static std::shared_ptr<const CustomRequests> last;
+  if (!last || last->command != command || last->count < options.max_operations)
+    last = std::make_shared<const CustomRequests>(read_requests(command, options.max_operations));
+  const auto next = [requests = last, sent = std::size_t{0}](int, Random&) mutable {
     return sent < requests->load.size() ? requests->load[sent++] : Invocation();
   };
   return {.next = next,
           .client = custom_client,
-          .set_up = requests->set_up,
-          .next_final = each_worker(requests->final_operations)};
+          .set_up = last->set_up,
+          .next_final = each_worker(last->final_operations)};
 }
 
 /// Each line that the program prints is an anomaly: "wrong-sum: #17 read 3 instead of 5".
 CheckResult check_with(const std::string& file, const History& history) {
   constexpr std::size_t max_anomalies = 10'000;  // the output may be infinite
   Strings lines;
-  const std::string failure =
+  std::string failure =
       read_lines_from({file, "check"}, to_jsonl(history), 600s, [&](const std::string& line) {
         lines.push_back(line);
         return lines.size() < max_anomalies;
       });
+  const auto is_json = [](const auto& line) { return line.starts_with('{') && Json::accept(line); };
+  if (failure.empty() && std::ranges::any_of(lines, is_json))
+    failure = fmt::format("`{} check` printed JSON instead of a line of text per anomaly", file);
+
+  CheckResult result;
   if (!failure.empty()) {
     lines.resize(std::min<std::size_t>(lines.size(), 10));
+<<<<<<< HEAD
     for (std::string& line : lines) line = "\nit printed: " + abbreviate(line);
     throw CheckerFailed(failure + join(lines, ""));
+=======
+    for (const std::string& line : lines) failure += "\nit printed: " + abbreviate(line);
+    result.set_unknown("checker-failed", failure);
+    return result;
+>>>>>>> 72f599a (A custom checker's failure is a result, not an exception)
   }
-  CheckResult result;
   for (const std::string& line : lines) {
+<<<<<<< HEAD
     if (line.starts_with('{') && Json::accept(line))
       throw CheckerFailed(
           fmt::format("`{} check` printed JSON: {}. It must read a history, and print a line of "
                       "text for each anomaly and nothing else",
                       file, abbreviate(line)));
+=======
+>>>>>>> 72f599a (A custom checker's failure is a result, not an exception)
     const std::size_t word = line.find_first_of(" :");
     const bool has_kind =
         word != 0 && word != std::string::npos && line.compare(word, 2, ": ") == 0;
