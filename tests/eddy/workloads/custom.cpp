@@ -221,28 +221,14 @@ CheckResult check_with(const std::string& file, const History& history) {
   const auto is_json = [](const auto& line) { return line.starts_with('{') && Json::accept(line); };
   if (failure.empty() && std::ranges::any_of(lines, is_json))
     failure = fmt::format("`{} check` printed JSON instead of a line of text per anomaly", file);
-
-  CheckResult result;
   if (!failure.empty()) {
     lines.resize(std::min<std::size_t>(lines.size(), 10));
-<<<<<<< HEAD
-    for (std::string& line : lines) line = "\nit printed: " + abbreviate(line);
-    throw CheckerFailed(failure + join(lines, ""));
-=======
     for (const std::string& line : lines) failure += "\nit printed: " + abbreviate(line);
-    result.set_unknown("checker-failed", failure);
-    return result;
->>>>>>> 72f599a (A custom checker's failure is a result, not an exception)
+    throw CheckerFailed(failure);
   }
+
+  CheckResult result;
   for (const std::string& line : lines) {
-<<<<<<< HEAD
-    if (line.starts_with('{') && Json::accept(line))
-      throw CheckerFailed(
-          fmt::format("`{} check` printed JSON: {}. It must read a history, and print a line of "
-                      "text for each anomaly and nothing else",
-                      file, abbreviate(line)));
-=======
->>>>>>> 72f599a (A custom checker's failure is a result, not an exception)
     const std::size_t word = line.find_first_of(" :");
     const bool has_kind =
         word != 0 && word != std::string::npos && line.compare(word, 2, ": ") == 0;
