@@ -27,12 +27,6 @@ MainPhase::MainPhase(const TrialContext& context, Workers& workers, const Random
 
 void MainPhase::start(std::function<void()> on_over) {
   on_over_ = std::move(on_over);
-  start_faults();
-  for (Load& load : loads_) schedule(load, context_.loop.now());
-  context_.loop.after(options_.time_limit(), [this] { stop_load(); });
-}
-
-void MainPhase::start_faults() {
   if (options_.targeted) {
     targeted_nemesis_.start(options_.faults);
     nemesis_.start(faults_with(FaultKind::permanent, options_.faults));
@@ -41,6 +35,8 @@ void MainPhase::start_faults() {
     nemesis_.start(options_.faults);
   }
   context_.loop.after(options_.time_limit(), [this] { nemesis_.suspend(); });
+  for (Load& load : loads_) schedule(load, context_.loop.now());
+  context_.loop.after(options_.time_limit(), [this] { stop_load(); });
 }
 
 void MainPhase::heal_faults() {

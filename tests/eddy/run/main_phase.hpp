@@ -37,7 +37,6 @@ class MainPhase {
     bool was_blocked = false;  ///< the operation that is due found all workers busy
   };
 
-  void start_faults();
   void schedule(Load& load, Time due);
   void dispatch();
   void perform(Load& load, const std::vector<Worker*>& idle);

@@ -1,5 +1,7 @@
 #pragma once
 
+// A trial is one execution of a test. This file says what is recorded, and how it is judged.
+
 #include <optional>
 #include <set>
 #include <string>
@@ -15,14 +17,13 @@ namespace eddy {
 /// The time between the end of the last fault and the final operations.
 inline constexpr Time recovery_time = 10s;
 
-/// One run of a test: its options, what happened, and the verdict.
 struct Trial {
   TestOptions options;
   History history;
   Violations violations;
   Strings node_notes;  ///< warnings about the nodes' behavior
   Traffic traffic;
-  /// Whether nodes and services stopped sending after the test, apart from probes for crashed
+  /// Whether nodes and services stopped sending in the end, apart from probes for crashed
   /// nodes. Set only in virtual time, and only for nodes without heartbeats.
   std::optional<bool> quiescent;
   /// Whether all nodes had the same state in the end. Set only in virtual time, for kafka and
@@ -52,7 +53,7 @@ std::vector<FaultSpan> effective_faults(const Trial& trial);
 /// Checks a trial that ran to completion.
 Results check_trial(const Trial& trial);
 
-/// Returns the results of a test that was aborted by an error.
+/// Returns the results of a trial that was aborted by an error.
 Results results_of_error(const TestOptions& options, const std::string& error);
 
 /// Returns notes about options that have no effect or limit the test, without a final period.

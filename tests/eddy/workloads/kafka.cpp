@@ -173,18 +173,13 @@ class KafkaGenerator {
   std::optional<FinalStep> next_final(int worker, Random& random) {
     Consumer& consumer = consumers_.try_emplace(worker, Consumer{highest_}).first->second;
     if (consumer.unread.empty()) return std::nullopt;
-    switch (consumer.steps++) {
-      case 0:
-        return FinalStep{{"crash", nullptr}};
-      case 1:
-        return FinalStep{{.f = "assign",
-                          .value = keys_of(consumer.unread),
-                          .extra = {{"seek-to-beginning", true}}}};
-      case 2:
-        return FinalStep{poll_invocation()};
-      default:
-        return FinalStep{poll_invocation(), random.between(0ms, 400ms)};
-    }
+    const int step = consumer.steps++;
+    if (step == 0) return FinalStep{{"crash"}};
+    if (step == 1)
+      return FinalStep{{.f = "assign",
+                        .value = keys_of(consumer.unread),
+                        .extra = {{"seek-to-beginning", true}}}};
+    return FinalStep{poll_invocation(), step == 2 ? Time(0) : random.between(0ms, 400ms)};
   }
 
  private:

@@ -10,27 +10,26 @@
 namespace eddy {
 namespace {
 
-void echo_client(const Invocation& invocation, ClientPort& port, Done done) {
-  // As in Maelstrom, the value in the history is the whole reply.
-  const auto on_reply = [done](const Json& reply) { done({OpType::ok, reply}); };
-  call(port, invocation, {{{"type", "echo"}, {"echo", invocation.value}}, {"echo"}}, done,
-       on_reply);
-}
-
 Workload make_echo(const WorkloadOptions&) {
   const auto next = [](int, Random& random) {
     return Invocation{"echo", fmt::format("Please echo {}", random.below(128))};
   };
-  return {next, echo_client};
-}
-
-void unique_ids_client(const Invocation& invocation, ClientPort& port, Done done) {
-  call(port, invocation, {{{"type", "generate"}}, {"id"}}, done);
+  const auto client = [](const Invocation& invocation, ClientPort& port, Done done) {
+    // As in Maelstrom, the value in the history is the whole reply.
+    call(port, invocation, {{{"type", "echo"}, {"echo", invocation.value}}, {"echo"}}, done,
+         [done](const Json& reply) {
+           done({OpType::ok, reply});
+         });
+  };
+  return {next, client};
 }
 
 Workload make_unique_ids(const WorkloadOptions&) {
-  const auto next = [](int, Random&) { return Invocation{"generate", nullptr}; };
-  return {.next = next, .client = unique_ids_client, .reusable_clients = true};
+  const auto next = [](int, Random&) { return Invocation{"generate"}; };
+  const auto client = [](const Invocation& invocation, ClientPort& port, Done done) {
+    call(port, invocation, {{{"type", "generate"}}, {"id"}}, done);
+  };
+  return {.next = next, .client = client, .reusable_clients = true};
 }
 
 /// The final operations of workloads that store nothing: after faults, they show whether each node
