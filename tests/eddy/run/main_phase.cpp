@@ -5,11 +5,12 @@
 
 namespace eddy {
 
-MainPhase::MainPhase(const TrialContext& context, Workers& workers, const RandomStreams& random)
+MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random load, Random nemesis,
+                     Random targeted_nemesis)
     : context_(context),
       options_(context.trial.options),
       workers_(workers),
-      random_(random.load),
+      random_(load),
       faults_{context.loop,
               context.network,
               context.cluster,
@@ -17,8 +18,8 @@ MainPhase::MainPhase(const TrialContext& context, Workers& workers, const Random
               options_.p_loss,
               options_.p_duplicate,
               std::bind_front(&TrialContext::record_fault, &context)},
-      nemesis_(faults_, random.nemesis),
-      targeted_nemesis_(faults_, random.targeted_nemesis) {
+      nemesis_(faults_, nemesis),
+      targeted_nemesis_(faults_, targeted_nemesis) {
   if (options_.rate > 0)  // the mean gap is clamped, so that it fits into Time
     loads_.push_back({.mean_gap = glomers::from_ms(1000 / std::max(options_.rate, 1e-6))});
   if (const auto interval = context.workload.crash_interval)
@@ -37,11 +38,6 @@ void MainPhase::start(std::function<void()> on_over) {
   context_.loop.after(options_.time_limit(), [this] { nemesis_.suspend(); });
   for (Load& load : loads_) schedule(load, context_.loop.now());
   context_.loop.after(options_.time_limit(), [this] { stop_load(); });
-}
-
-void MainPhase::heal_faults() {
-  nemesis_.stop();
-  targeted_nemesis_.stop();
 }
 
 void MainPhase::schedule(Load& load, Time due) {
@@ -107,6 +103,8 @@ void MainPhase::stop_load() {
 void MainPhase::end_if_over() {
   if (!is_stopped_ || !on_over_ || !std::ranges::all_of(workers_, &Worker::is_idle)) return;
   const auto on_over = std::exchange(on_over_, nullptr);
+  nemesis_.stop();
+  targeted_nemesis_.stop();
   on_over();
 }
 

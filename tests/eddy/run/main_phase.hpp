@@ -10,22 +10,17 @@
 
 namespace eddy {
 
-/// The random numbers of a trial, one stream per component.
-struct RandomStreams {
-  Random network, nemesis, load, services, targeted_nemesis, final_phase;
-};
-
 /// Starts operations at random intervals, each on a random idle worker. As in Jepsen, an operation
 /// that finds no idle worker waits for one, and delays those after it.
 class MainPhase {
  public:
-  MainPhase(const TrialContext& context, Workers& workers, const RandomStreams& random);
+  MainPhase(const TrialContext& context, Workers& workers, Random load, Random nemesis,
+            Random targeted_nemesis);
 
-  /// Calls back once the time limit has passed and the last operation has completed.
+  /// Once the time limit has passed and the last operation has completed, heals all faults that
+  /// are not permanent, and calls back.
   void start(std::function<void()> on_over);
   void observe(const NetworkEvent& event) { targeted_nemesis_.observe(event); }
-  /// Heals all faults that are not permanent.
-  void heal_faults();
 
  private:
   /// The workload's usual operations, or its crashes.
