@@ -4,9 +4,7 @@
 
 #include <functional>
 #include <map>
-#include <memory>
 #include <string>
-#include <vector>
 
 #include "tests/eddy/cluster/network.hpp"
 #include "tests/eddy/workloads/client.hpp"
@@ -55,7 +53,5 @@ class NetworkPort : public ClientPort {
   std::int64_t last_timeout_ = 0;  ///< the msg_id of the last request that timed out
   std::string uncorrelated_reply_;
 };
-
-using Ports = std::vector<std::unique_ptr<NetworkPort>>;
 
 }  // namespace eddy

@@ -12,12 +12,10 @@
 namespace eddy {
 namespace {
 
-/// Adds a protocol violation. Maelstrom tolerates these, so only a strict test fails.
-void add_violation(const std::string& kind, const std::string& node, const std::string& text,
-                   CheckResult& result) {
-  Sentence sentence = text;
+Sentence about_node(const std::string& node, const std::string& predicate) {
+  Sentence sentence = node + ' ' + predicate;
   sentence.nodes = {node};
-  result.add_strict_only(kind, sentence);
+  return sentence;
 }
 
 CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
@@ -54,15 +52,14 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   checks["malformed-replies"] = check_replies(trial.history);
   CheckResult& late_replies = checks[late_replies_check];
   for (const auto& [node, time, reason] : trial.violations.silenced)
-    add_violation(finding_kind::silenced, node, node + ' ' + reason, late_replies);
+    late_replies.add_strict_only(finding_kind::silenced, about_node(node, reason));
   CheckResult& spoofed_senders = checks["spoofed-senders"];
-  for (const auto& [node, spoofed] : trial.violations.spoofed_senders)
-    add_violation(
-        "spoofed-senders", node,
-        fmt::format("{} sent {} messages with a spoofed `src`. The first, at {}, was {}", node,
-                    spoofed.count, format_seconds((spoofed.time - trial.began).count()),
-                    abbreviate(dump_json(spoofed.first))),
-        spoofed_senders);
+  for (const auto& [node, spoofed] : trial.violations.spoofed_senders) {
+    const std::string text = fmt::format(
+        "sent {} messages with a spoofed `src`. The first, at {}, was {}", spoofed.count,
+        format_seconds((spoofed.time - trial.began).count()), abbreviate(dump_json(spoofed.first)));
+    spoofed_senders.add_strict_only("spoofed-senders", about_node(node, text));
+  }
   const auto expect = [&](const char* name, std::optional<bool> holds, const char* otherwise) {
     if (holds.has_value()) checks[name] = {};
     if (!holds.value_or(true)) checks[name].add(name, otherwise);

@@ -20,10 +20,9 @@ void TrialContext::record_fault(const std::string& f, const Json& value) const {
 std::unique_ptr<NetworkPort> TrialContext::connect(std::int64_t number, const std::string& node,
                                                    Time reply_timeout) const {
   // A node that gets a forwarded request twice legitimately replies twice.
-  const bool expects_duplicates = contains(trial.options.faults, "duplicate");
-  return std::make_unique<NetworkPort>(loop, network, fmt::format("c{}", number), node,
-                                       reply_timeout,
-                                       expects_duplicates ? nullptr : &stray_replies);
+  auto* const strays = contains(trial.options.faults, "duplicate") ? nullptr : &stray_replies;
+  const std::string client = fmt::format("c{}", number);
+  return std::make_unique<NetworkPort>(loop, network, client, node, reply_timeout, strays);
 }
 
 Worker::Worker(const TrialContext& context, int number, std::string node)

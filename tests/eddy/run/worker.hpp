@@ -7,11 +7,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "tests/eddy/run/network_port.hpp"
 #include "tests/eddy/run/trial.hpp"
 
 namespace eddy {
+
+using Ports = std::vector<std::unique_ptr<NetworkPort>>;
 
 /// The parts of a running trial, which its workers and its phases share.
 struct TrialContext {

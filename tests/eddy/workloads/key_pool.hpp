@@ -3,7 +3,6 @@
 // Chooses the keys for the kafka and transaction workloads.
 
 #include <bit>
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <numeric>

@@ -16,10 +16,9 @@ Workload make_echo(const WorkloadOptions&) {
   };
   const auto client = [](const Invocation& invocation, ClientPort& port, Done done) {
     // As in Maelstrom, the value in the history is the whole reply.
-    call(port, invocation, {{{"type", "echo"}, {"echo", invocation.value}}, {"echo"}}, done,
-         [done](const Json& reply) {
-           done({OpType::ok, reply});
-         });
+    const auto on_reply = [done](const Json& reply) { done({OpType::ok, reply}); };
+    Json body = {{"type", "echo"}, {"echo", invocation.value}};
+    call(port, invocation, {std::move(body), {"echo"}}, done, on_reply);
   };
   return {next, client};
 }
