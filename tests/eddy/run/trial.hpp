@@ -1,6 +1,6 @@
 #pragma once
 
-// A trial is one execution of a test. This file says what is recorded, and how it is judged.
+// A trial is one execution of a test. It records what happened, and is then checked.
 
 #include <optional>
 #include <set>
@@ -23,8 +23,8 @@ struct Trial {
   Violations violations;
   Strings node_notes;  ///< warnings about the nodes' behavior
   Traffic traffic;
-  /// Whether nodes and services stopped sending in the end, apart from probes for crashed
-  /// nodes. Set only in virtual time, and only for nodes without heartbeats.
+  /// Whether nodes and services stopped sending in the end, apart from probes for crashed nodes.
+  /// Set only in virtual time, and only for nodes without heartbeats.
   std::optional<bool> quiescent;
   /// Whether all nodes had the same state in the end. Set only in virtual time, for kafka and
   /// transactions.

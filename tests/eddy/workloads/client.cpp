@@ -17,13 +17,10 @@ Completion completion_of(const RpcResult& result, OnError on_error, const Json& 
   return {has_failed ? OpType::fail : OpType::info, value, description};
 }
 
-std::string reply_type_of(const Request& request) {
-  return std::string(type_of(request.body)) + "_ok";
-}
-
-/// Returns "" if the reply has this type and matches the schema.
-std::string why_malformed(const Json& reply, const std::string& type, const ReplySchema& schema) {
+/// Returns "" if the reply matches the schema for a request of this type.
+std::string why_malformed(const Json& reply, std::string_view request, const ReplySchema& schema) {
   if (schema.allows_any_reply) return "";
+  const std::string type = std::string(request) + "_ok";
   if (type_of(reply) != type) return fmt::format("type must be \"{}\"", type);
   if (schema.field) {
     const Json* const value = find_ptr(reply, schema.field);
@@ -46,7 +43,7 @@ std::string why_malformed(const Json& reply, const std::string& type, const Repl
 
 void call(ClientPort& port, const Invocation& invocation, Request request, Done done,
           std::function<void(const Json&)> on_reply) {
-  auto complete = [type = reply_type_of(request), schema = request.reply,
+  auto complete = [type = std::string(type_of(request.body)), schema = request.reply,
                    on_error = request.on_error, value = invocation.value, done = std::move(done),
                    on_reply = std::move(on_reply)](RpcResult result) {
     if (!result.ok()) return done(completion_of(result, on_error, value));
@@ -65,7 +62,7 @@ void set_up(ClientPort& port, std::span<const Request> requests,
   port.rpc(requests[0].body, [=, &port](const RpcResult& result) {
     if (!result.ok()) return done(result.error->what());
     const Json& reply = *result.value;
-    const std::string reason = why_malformed(reply, reply_type_of(requests[0]), requests[0].reply);
+    const auto reason = why_malformed(reply, type_of(requests[0].body), requests[0].reply);
     if (!reason.empty())
       return done(fmt::format("malformed reply: {}, got {}", reason, short_json(reply)));
     set_up(port, requests.subspan(1), done);

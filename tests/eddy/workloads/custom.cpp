@@ -89,7 +89,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
   return failure(fmt::format("exited with status {} instead of 0", WEXITSTATUS(status)));
 }
 
-/// What a program has printed for one test.
+/// The requests that a command has printed.
 struct CustomRequests {
   Strings command;
   std::size_t count;  ///< the size of `load`, unless the program printed fewer requests
@@ -128,7 +128,7 @@ void add_request(const std::string& line, CustomRequests& requests) {
     requests.final_operations.push_back(invocation_of(*final, true));
 }
 
-/// Runs the program until it has printed enough requests. This is done before the test, so that a
+/// Runs the program until it has printed enough requests. This is done before the trial, so that a
 /// slow program delays nothing.
 CustomRequests read_requests(const Strings& command, std::size_t count) {
   constexpr std::size_t max_other_requests = 10'000;  // the output may be infinite
