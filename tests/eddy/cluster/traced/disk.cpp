@@ -151,7 +151,7 @@ void Disk::record_write(const fs::path& file, std::optional<Range> range) {
   if (found && range && range->first < found->synced_size) found->written.push_back(*range);
 }
 
-void Disk::truncate() {
+void Disk::record_truncation() {
   for (const auto& [inode, file] : files_) file->truncate();
 }
 
@@ -161,8 +161,12 @@ void Disk::sync(const fs::path& file, std::optional<Range> range) {
     synced_tree_ = scan();
   else
     record_write(file);  // writes elsewhere are not recorded
-  if (const auto found = find_file(file))
-    range ? found->sync(range->first, range->second) : found->sync();
+  if (const auto found = find_file(file)) {
+    if (range)
+      found->sync(range->first, range->second);
+    else
+      found->sync();
+  }
   std::erase_if(files_, [](const auto& entry) {  // files that no name can reach any more
     return entry.second.use_count() == 1 && entry.second->had_name &&
            entry.second->status().st_nlink == 0;

@@ -29,17 +29,17 @@ class Disk {
   /// `directory` is a TemporaryDirectory's path.
   explicit Disk(std::filesystem::path directory) : directory_(std::move(directory)) {}
 
-  /// sync() reads only the ranges that were recorded here, and what was appended to the file. After
-  /// a call without a range, as for a mapping, it always reads everything but the holes.
+  /// Records a write for the next sync(), which reads only such ranges and appended bytes. Without
+  /// a range, as for mmap(), every later sync() rereads the whole file.
   void record_write(const std::filesystem::path& file, std::optional<Range> range = {});
   /// Call when a file may have become shorter.
-  void truncate();
+  void record_truncation();
   /// fsync() of a file or a directory. With a range: msync(), or a write with O_SYNC.
   void sync(const std::filesystem::path& file, std::optional<Range> range = {});
   void sync_all();
 
   /// Replaces the directory with what a power failure leaves, and returns the names that differ.
-  /// Never writes to an existing file, as that might be a link to someone else's.
+  /// Never writes to an existing file, because it may be a link to a file outside the directory.
   Strings lose_unsynced(Random& random);
 
  private:

@@ -30,7 +30,7 @@ void record_change(TracedThread& thread, Disk& disk) {
   const std::uint64_t call = thread.syscall;
   const std::uint64_t fd = changed_fd(call, r).value_or(0);
   const std::string file = fd_path(thread, fd);
-  if (call == SYS_ftruncate) return disk.truncate();
+  if (call == SYS_ftruncate) return disk.record_truncation();
   if (call == SYS_mmap) return disk.record_write(file);
 
   std::string label;
@@ -118,7 +118,8 @@ void Tracer::update_disk(TracedThread& thread) {
     thread.node.syncs_names |= syncs_all || (syncs_one && fs::is_directory(fd_path(thread, r[0])));
     if (call == SYS_msync && r[2] & MS_SYNC && r[0] % getpagesize() == 0)  // otherwise EINVAL
       sync_mappings(thread, disk, static_cast<off_t>(r[0]), static_cast<off_t>(r[1]));
-    if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call)) disk.truncate();
+    if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call))
+      disk.record_truncation();
   });
 }
 
