@@ -62,26 +62,20 @@ void patch(pid_t tid, std::uint64_t address, std::string_view code) {
   if (written != static_cast<ssize_t>(code.size())) throw_errno("patching a program");
 }
 
-/// Returns the offset of a function in the vDSO, or 0 if it is missing. The kernel maps the same
-/// vDSO into every process.
-std::uint64_t offset_in_vdso(std::string_view name) {
+/// Returns the offset of the function __vdso_NAME (on ARM: __kernel_NAME) in the vDSO, or 0 if it
+/// is missing. The kernel maps the same vDSO into every process.
+std::uint64_t offset_in_vdso(const std::string& name) {
   const char* const image = reinterpret_cast<const char*>(getauxval(AT_SYSINFO_EHDR));
   const auto* const header = reinterpret_cast<const Elf64_Ehdr*>(image);
-  const auto* const segments = reinterpret_cast<const Elf64_Phdr*>(image + header->e_phoff);
-  const Elf64_Sym* symbols = nullptr;
-  const char* names = nullptr;
-  for (int i = 0; i < header->e_phnum; ++i) {
-    if (segments[i].p_type != PT_DYNAMIC) continue;
-    const auto* entry = reinterpret_cast<const Elf64_Dyn*>(image + segments[i].p_offset);
-    for (; entry->d_tag != DT_NULL; ++entry) {
-      if (entry->d_tag == DT_SYMTAB)
-        symbols = reinterpret_cast<const Elf64_Sym*>(image + entry->d_un.d_ptr);
-      if (entry->d_tag == DT_STRTAB) names = image + entry->d_un.d_ptr;
-    }
+  const auto* const sections = reinterpret_cast<const Elf64_Shdr*>(image + header->e_shoff);
+  for (const auto* table = sections; table < sections + header->e_shnum; ++table) {
+    if (table->sh_type != SHT_DYNSYM) continue;
+    const auto* const symbols = reinterpret_cast<const Elf64_Sym*>(image + table->sh_offset);
+    const char* const names = image + sections[table->sh_link].sh_offset;
+    for (std::size_t i = 0; i < table->sh_size / sizeof *symbols; ++i)
+      if (std::string_view(names + symbols[i].st_name).ends_with("_" + name))
+        return symbols[i].st_value;
   }
-  // The names follow the symbols.
-  for (; symbols && reinterpret_cast<const char*>(symbols) < names; ++symbols)
-    if (names + symbols->st_name == name) return symbols->st_value;
   return 0;
 }
 
@@ -114,10 +108,8 @@ void replace_clock(pid_t tid, std::uint64_t vdso, int page_id) {
       {"time", syscall_stub(SYS_time)},
       {"getrandom", syscall_stub(no_syscall)}};  // programs then use the system call
   for (const auto& [name, code] : functions)
-    if (const std::uint64_t offset = offset_in_vdso(vdso_prefix + name))
-      patch(tid, vdso + offset, code);
-  attach_clock_page(tid, vdso + offset_in_vdso(vdso_prefix + "gettimeofday") + call_offset,
-                    page_id);
+    if (const std::uint64_t offset = offset_in_vdso(name)) patch(tid, vdso + offset, code);
+  attach_clock_page(tid, vdso + offset_in_vdso("gettimeofday") + call_offset, page_id);
 }
 
 bool has_in_first_bytes(const std::string& file, std::size_t count, std::string_view text) {
@@ -352,8 +344,8 @@ pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
   const Pipe attached = make_pipe();
   const auto number = std::find(nodes_.begin(), nodes_.end(), &node) - nodes_.begin();
   node.random_pipe.fill(node.random);
-  node.init = fork_into_namespaces();
-  node.pid = node.init < 0 ? fork() : node.init;
+  node.pid = fork_into_namespaces();
+  if (node.pid < 0) node.pid = fork();
   if (node.pid < 0) throw_errno("fork");
   if (node.pid == 0) {
     close(attached.write_end);
@@ -392,19 +384,10 @@ void Tracer::prepare_program(TracedThread& thread) {
   thread.node.has_program = true;
   ptrace(PTRACE_SYSCALL, tid, 0, 0);  // to the end of execve()
   wait_for_child(tid, __WALL);
-  // Above the stack pointer are the number of arguments, the arguments, 0, the environment, 0, and
-  // the auxiliary vector.
-  std::uint64_t address = get_registers(tid).stack();
-  const auto next = [&] {
-    std::uint64_t word = 0;
-    if (!read_memory(tid, address, &word, sizeof word)) throw_errno("reading a program's stack");
-    address += sizeof word;
-    return word;
-  };
-  address += 8 * (next() + 1);
-  while (next() != 0) continue;
-  for (std::uint64_t type = next(); type != AT_NULL; type = next()) {
-    const std::uint64_t value = next();
+  std::ifstream auxv(fmt::format("/proc/{}/auxv", tid), std::ios::binary);  // see getauxval(3)
+  if (!auxv) throw_errno("reading a program's auxiliary vector");
+  for (std::uint64_t entry[2]; auxv.read(reinterpret_cast<char*>(entry), sizeof entry);) {
+    const auto [type, value] = entry;
     if (type == AT_SYSINFO_EHDR) replace_clock(tid, value, thread.node.page_id);
     if (type == AT_RANDOM) {
       const std::uint64_t bytes[] = {thread.node.random.next(), thread.node.random.next()};

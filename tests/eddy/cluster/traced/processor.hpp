@@ -38,7 +38,6 @@ struct Registers : user_regs_struct {
   }
   auto& result() { return rax; }
   std::uint64_t call() const { return orig_rax; }
-  std::uint64_t stack() const { return rsp; }
   /// Sets up a system call. `instruction` is the address of a syscall instruction.
   void begin_call(std::uint64_t instruction, std::uint64_t number) {
     rip = instruction;
@@ -52,8 +51,6 @@ struct Registers : user_regs_struct {
   long number = clock_call;
   asm volatile("syscall" : "+a"(number) : : "rcx", "r11", "memory");
 }
-
-const std::string vdso_prefix = "__vdso_";
 
 /// Returns the code of a function that makes a system call, with the instruction at `call_offset`.
 inline std::string syscall_stub(std::uint32_t number) {
@@ -79,7 +76,6 @@ struct Registers : user_regs_struct {
   auto& operator[](int i) { return regs[i]; }
   auto& result() { return regs[0]; }  // also the first argument
   std::uint64_t call() const { return regs[8]; }
-  std::uint64_t stack() const { return sp; }
   void begin_call(std::uint64_t instruction, std::uint64_t number) {
     pc = instruction;
     regs[8] = number;
@@ -99,8 +95,6 @@ constexpr int SYS_alarm = no_syscall + 1, SYS_dup2 = no_syscall + 2,
 [[gnu::always_inline]] inline void call_tracer() {
   asm volatile("mov x8, %0; svc #0" : : "i"(clock_call) : "x0", "x8", "memory");
 }
-
-const std::string vdso_prefix = "__kernel_";
 
 inline std::string syscall_stub(std::uint32_t number) {
   const std::uint32_t code[] = {0xd503245f,                // bti c

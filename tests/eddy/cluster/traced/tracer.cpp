@@ -328,9 +328,8 @@ void Tracer::handle_stop(TracedThread& thread, int status) {
       const auto child_tid = static_cast<pid_t>(child);
       const bool is_thread =
           std::filesystem::exists(fmt::format("/proc/{}/task/{}", thread.pid, child));
-      if (tid == node.init) {
+      if (!node.has_program) {  // the first process of the namespace has started the node
         node.pid = child_tid;
-        node.init = -1;
         ptrace(PTRACE_DETACH, tid, 0, 0);
         remove_thread(thread);
         return add_thread(node, child_tid, child_tid);

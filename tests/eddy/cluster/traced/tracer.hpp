@@ -68,8 +68,7 @@ struct TracedNode {
   std::string directory = {};     ///< working directory, with a trailing slash
   std::string outside_file = {};  ///< the last file it wrote outside `directory`
 
-  pid_t pid = -1;   ///< the program's process
-  pid_t init = -1;  ///< the first process of its PID namespace, until it has started `pid`
+  pid_t pid = -1;             ///< the program's process
   std::optional<int> status;  ///< wait status of `pid`, once it has exited
   /// Processes whose standard input may not be the pipe from eddy.
   std::set<pid_t> other_inputs = {};
