@@ -1,12 +1,8 @@
-// System calls on regular files, and their effect on a node's Disk.
+#include "tests/eddy/cluster/traced/file_calls.hpp"
 
-#include <fmt/format.h>
 #include <sys/mman.h>
 
-#include <fstream>
 #include <sstream>
-
-#include "tests/eddy/cluster/traced/tracer.hpp"
 
 namespace eddy {
 namespace {
@@ -29,15 +25,13 @@ void record_change(TracedThread& thread, Disk& disk) {
   Registers& r = thread.registers;
   const std::uint64_t call = thread.syscall;
   const std::uint64_t fd = changed_fd(call, r).value_or(0);
-  const std::string file = fd_path(thread, fd);
+  const std::string file = fd_path(thread.tid, fd);
   if (call == SYS_ftruncate) return disk.record_truncation();
   if (call == SYS_mmap) return disk.record_write(file);
 
-  std::string label;
-  off_t end = 0;
-  int flags = 0;
-  std::ifstream(fmt::format("/proc/{}/fdinfo/{}", thread.tid, fd)) >> label >> end >> label >>
-      std::oct >> flags;
+  const ProcFile info(thread.tid, "fdinfo/" + std::to_string(fd));
+  auto end = static_cast<off_t>(info.number("pos", 10));
+  std::uint64_t flags = info.number("flags", 8);
   if (call == SYS_pwritev2 && r[5] & (RWF_DSYNC | RWF_SYNC)) flags |= O_DSYNC;
   if (call == SYS_pwritev2 && r[5] & RWF_APPEND) flags |= O_APPEND;
   const bool has_offset = call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2;
@@ -55,7 +49,7 @@ void record_change(TracedThread& thread, Disk& disk) {
 void sync_mappings(const TracedThread& thread, Disk& disk, off_t address, off_t size) {
   const off_t page_bytes = getpagesize();
   const off_t address_end = address + (size + page_bytes - 1) / page_bytes * page_bytes;
-  std::ifstream maps(fmt::format("/proc/{}/maps", thread.tid));
+  std::ifstream maps(proc_path(thread.tid, "maps"));
   for (std::string line; std::getline(maps, line);) {
     off_t begin = 0, end = 0, offset = 0;
     char dash = 0;
@@ -73,7 +67,8 @@ void sync_mappings(const TracedThread& thread, Disk& disk, off_t address, off_t 
 
 }  // namespace
 
-bool Tracer::begin_file_call(TracedThread& thread, Registers& r) {
+bool begin_file_call(TracedThread& thread) {
+  Registers& r = thread.registers;
   TracedNode& node = thread.node;
   const std::uint64_t call = thread.syscall;
   const std::optional<std::uint64_t> changed = changed_fd(call, r);
@@ -81,41 +76,46 @@ bool Tracer::begin_file_call(TracedThread& thread, Registers& r) {
   const std::uint64_t fd = changed.value_or(r[0]);
   const bool may_be_file = fd > STDERR_FILENO || (changed && node.disk);
   std::error_code closed;
-  const std::string file =
-      may_be_file && fs::is_regular_file(fd_path(thread, fd), closed) ? file_of(thread, fd) : "";
+  const bool is_file = may_be_file && fs::is_regular_file(fd_path(thread.tid, fd), closed);
+  const std::string file = is_file ? file_of(thread.tid, fd) : "";
   const bool is_inside = file.starts_with(node.directory);
   if (is_inside && changed && node.disk) {
-    thread.registers = r;
     thread.changes_file = true;
     thread.spin_count = 0;
-    start_step(thread, Until::end_of_syscall);
+    thread.resume(Until::end_of_syscall);
     return true;
   }
   const bool is_outside = !is_inside && !file.empty();
   if (!is_outside && (call == SYS_read || call == SYS_write || call == SYS_writev)) return false;
   if (file == "/proc/sys/kernel/random/uuid") node.nondeterminism = "reads " + file;
   const bool is_harmless = file.ends_with(" (deleted)") || file.starts_with("/proc/") ||
-                           file.find("/__pycache__/") != std::string::npos ||
+                           contains(file, "/__pycache__/") ||
                            (call == SYS_mmap && !(r[2] & PROT_WRITE));
   if (is_outside && changed && !is_harmless) node.outside_file = escape_controls(file);
   // These calls take no time and no random number: how many a program needs depends on the machine
   // (/proc/self/mountinfo) and on earlier runs (Python's __pycache__).
   thread.spin_count = node.page->spin_count = 0;
-  ++thread.file_calls < max_file_calls ? ptrace_continue(thread)
-                                       : make_ready(thread, max_file_calls * 1us);
+  ++thread.file_calls;
+  if (thread.file_calls < max_file_calls)
+    thread.keep_running();
+  else
+    thread.make_ready(max_file_calls * 1us);
   return true;
 }
 
-void Tracer::update_disk(TracedThread& thread) {
+void update_disk(TracedThread& thread) {
   Registers& r = thread.registers;
   const std::uint64_t call = thread.syscall;
-  thread.node.use_disk([&](Disk& disk) {
-    if (std::exchange(thread.changes_file, false)) record_change(thread, disk);
-    const bool syncs_one = call == SYS_fsync || call == SYS_fdatasync;
-    const bool syncs_all = call == SYS_sync || call == SYS_syncfs;
-    if (syncs_one) disk.sync(fd_path(thread, r[0]));
-    if (syncs_all) disk.sync_all();
-    thread.node.syncs_names |= syncs_all || (syncs_one && fs::is_directory(fd_path(thread, r[0])));
+  use_disk(thread.node, [&](Disk& disk) {
+    if (thread.changes_file) record_change(thread, disk);
+    thread.changes_file = false;
+    if (call == SYS_fsync || call == SYS_fdatasync) {
+      disk.sync(fd_path(thread.tid, r[0]));
+      thread.node.syncs_names |= fs::is_directory(fd_path(thread.tid, r[0]));
+    } else if (call == SYS_sync || call == SYS_syncfs) {
+      disk.sync_all();
+      thread.node.syncs_names = true;
+    }
     if (call == SYS_msync && r[2] & MS_SYNC && r[0] % getpagesize() == 0)  // otherwise EINVAL
       sync_mappings(thread, disk, static_cast<off_t>(r[0]), static_cast<off_t>(r[1]));
     if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call))
@@ -123,14 +123,14 @@ void Tracer::update_disk(TracedThread& thread) {
   });
 }
 
-void TracedNode::use_disk(const std::function<void(Disk&)>& use) const {
+void use_disk(const TracedNode& node, const std::function<void(Disk&)>& use) {
   try {
-    if (disk) use(*disk);
+    if (node.disk) use(*node.disk);
   } catch (const fs::filesystem_error& error) {
-    const std::string name = abbreviate(error.path1().lexically_relative(directory));
-    host.fail(FailureKind::unreadable_file,
-              fmt::format("has a file or directory that power-failure cannot copy: {}: {}", name,
-                          error.code().message()));
+    const std::string name = abbreviate(error.path1().lexically_relative(node.directory));
+    node.host.fail(FailureKind::unreadable_file,
+                   fmt::format("has a file or directory that power-failure cannot copy: {}: {}",
+                               name, error.code().message()));
   }
 }
 

@@ -1,27 +1,19 @@
-// Starts a node's process, and patches its program so that it sees virtual time and the same memory
-// in each run.
+#include "tests/eddy/cluster/traced/launch.hpp"
 
-#include <fmt/format.h>
-#include <limits.h>
-#include <linux/filter.h>
 #include <linux/sched.h>
-#include <linux/seccomp.h>
 #include <sys/auxv.h>
-#include <sys/ioctl.h>
-#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/personality.h>
-#include <sys/prctl.h>
-#include <sys/socket.h>
+#include <sys/shm.h>
 #include <sys/stat.h>
 
 #include <cstdlib>
 #include <cstring>
-#include <fstream>
 #include <sstream>
 #include <thread>
 
-#include "tests/eddy/cluster/traced/tracer.hpp"
+#include "tests/eddy/cluster/traced/syscalls.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 // The code of the clock (read_clock), from the linker.
 extern "C" const char __start_eddy_clock[];  // NOLINT
@@ -50,13 +42,9 @@ int read_clock(clockid_t clock, timespec* time) {
   return 0;
 }
 
-std::string memory_path(pid_t tid) {
-  return fmt::format("/proc/{}/mem", tid);
-}
-
 /// Writes to the thread's memory, even if it is read-only.
 void patch(pid_t tid, std::uint64_t address, std::string_view code) {
-  const int memory = open(memory_path(tid).c_str(), O_RDWR | O_CLOEXEC);
+  const int memory = open(proc_path(tid, "mem").c_str(), O_RDWR | O_CLOEXEC);
   const ssize_t written = pwrite(memory, code.data(), code.size(), static_cast<off_t>(address));
   close(memory);
   if (written != static_cast<ssize_t>(code.size())) throw_errno("patching a program");
@@ -126,9 +114,9 @@ bool is_go_program(const std::string& file) {
 /// Go before 1.22 takes random numbers from the processor's cycle counter. Makes its cputicks()
 /// return 0.
 void stop_cycle_counter(pid_t tid) {
-  if (cycle_counters.empty() || !is_go_program(fmt::format("/proc/{}/exe", tid))) return;
-  std::ifstream memory(memory_path(tid), std::ios::binary);
-  std::ifstream maps(fmt::format("/proc/{}/maps", tid));
+  if (cycle_counters.empty() || !is_go_program(proc_path(tid, "exe"))) return;
+  std::ifstream memory(proc_path(tid, "mem"), std::ios::binary);
+  std::ifstream maps(proc_path(tid, "maps"));
   for (std::string line; std::getline(maps, line);) {
     std::uint64_t begin = 0, end = 0;
     char dash = 0;
@@ -213,82 +201,13 @@ pid_t fork_with_id(pid_t id) {
   return pid < 0 ? fork() : pid;
 }
 
-const Syscalls other_stopping_calls = {
-    // clocks, random numbers, and the number of processors
-    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
-    SYS_sched_getaffinity,
-    // waits and timers
-    SYS_nanosleep, SYS_clock_nanosleep, SYS_futex, SYS_rt_sigtimedwait, SYS_sched_yield, SYS_getpid,
-    clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer, SYS_alarm,
-    SYS_timer_settime,
-    // may block, or wake another thread
-    SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group};
-
-/// Installs a seccomp filter that stops the calling thread at the system calls that the tracer
-/// handles. The thread must already be traced. Some calls stop it only if `has_disk`.
-void install_syscall_filter(bool has_disk) {
-  std::vector<sock_filter> filter;
-  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
-    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
-                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
-  };
-  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
-  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
-  const auto end_if_call = [&](std::uint64_t number, std::uint32_t action) {
-    add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
-    end(action);
-  };
-  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
-                                   std::uint32_t action) {
-    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
-    load(offsetof(seccomp_data, args) + 8 * index);
-    add(BPF_JMP | test | BPF_K, value, 0, 1);
-    end(action);
-    load(offsetof(seccomp_data, nr));
-  };
-  load(offsetof(seccomp_data, nr));
-  // A poll for events that does not wait needs no stop.
-  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
-    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
-  for (const Syscalls& calls : {other_stopping_calls, polling_calls, receiving_calls, sending_calls,
-                                signalling_calls, file_changing_calls})
-    for (const auto call : calls) end_if_call(call, SECCOMP_RET_TRACE);
-  // These may make standard input another file, or change whether reading it waits.
-  end_if_argument(SYS_close, 0, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_dup2, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_dup3, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETFL, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_ioctl, 1, BPF_JEQ, FIONBIO, SECCOMP_RET_TRACE);
-  // These wait for a lock, or limit later waits.
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETLKW, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_RCVTIMEO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_SNDTIMEO, SECCOMP_RET_TRACE);
-  for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
-    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
-  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
-  if (has_disk) {
-    for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
-    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
-    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
-    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
-  }
-  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
-  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
-  end(SECCOMP_RET_ALLOW);
-  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
-    throw_errno("seccomp");
-}
-
 }  // namespace
 
 std::string why_not_traced(const std::string& bin) {
   struct stat file = {};
   if (stat(bin.c_str(), &file) == 0 && (file.st_mode & (S_ISUID | S_ISGID)) != 0)
     return "it is setuid or setgid, and would lose its privileges; leave out --simulate";
-  if (access(memory_path(getpid()).c_str(), R_OK) != 0)
+  if (access(proc_path(getpid(), "mem").c_str(), R_OK) != 0)
     return "there is no /proc here: mount it (mount -t proc proc /proc), or leave out --simulate";
   static const bool is_permitted = [] {
     const ChildProcess child([] { return pause(); });
@@ -313,78 +232,52 @@ std::string why_not_repeatable() {
          "numbers, because it refuses namespaces, mounts or personality(2)";
 }
 
-RandomPipe::RandomPipe() {
-  mkfifo(path.c_str(), 0666);
-  fd = open(path.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC);
-  if (fd < 0) throw_errno("cannot create the pipe " + path.string());
-}
-
-void RandomPipe::fill(Random& random) const {
-  while (bytes_in(fd) < PIPE_BUF) {
-    std::uint64_t numbers[PIPE_BUF / 8];
-    for (std::uint64_t& number : numbers) number = random.next();
-    if (write(fd, numbers, sizeof numbers) < 0) return;
-  }
-}
-
-pid_t Tracer::fork_process(TracedNode& node, const std::string& program) {
+void fork_node(TracedNode& node, const Strings& command, Streams streams, Pipe attached) {
   const Time start = node.random.between(Time(0), max_start_delay);
   const Time step =
       node.pid > 0 ? node.random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
-  *node.page = {node.page->monotonic_ns, (first_wall_clock - 1000s + step).count(), 0};
+  *node.page = {node.page->monotonic_ns, (first_wall_clock - Machine::boot_time + step).count(), 0};
   std::memcpy(reinterpret_cast<char*>(node.page) + code_offset, __start_eddy_clock,
               static_cast<std::size_t>(__stop_eddy_clock - __start_eddy_clock));
-  node.status.reset();
+  node.status = 0;
   node.has_program = false;
   node.time_slice = 1s;
-  if (has_in_first_bytes(program, 1 << 20, "_ZNSt13random_device"))  // among its imported symbols
+  if (has_in_first_bytes(command[0], 1 << 20, "_ZNSt13random_device"))  // an imported symbol
     node.nondeterminism =
         "uses std::random_device, which reads the hardware generator unless given \"/dev/urandom\"";
 
-  const Pipe attached = make_pipe();
-  const auto number = std::find(nodes_.begin(), nodes_.end(), &node) - nodes_.begin();
+  const auto& nodes = node.machine.nodes;
+  const auto index = static_cast<pid_t>(std::ranges::find(nodes, &node) - nodes.begin());
   node.random_pipe.fill(node.random);
   node.pid = fork_into_namespaces();
   if (node.pid < 0) node.pid = fork();
   if (node.pid < 0) throw_errno("fork");
-  if (node.pid == 0) {
-    close(attached.write_end);
-    char byte = 0;
-    if (read(attached.read_end, &byte, 1) != 1) _exit(1);
-    if (getpid() == 1) mount_private_files(node.random_pipe);  // or see why_not_repeatable()
-    if (chdir(node.directory.c_str()) != 0) _exit(1);
-    if (getpid() == 1 && fork_with_id(static_cast<pid_t>(number + 2)) != 0) {
-      // The first process of a namespace is special to the kernel, so it only starts the node.
-      syscall(SYS_close_range, 0, ~0U, 0);
-      while (wait(nullptr) > 0) continue;
-      _exit(0);
-    }
-    clean_environment(program, node.directory);
-    personality(ADDR_NO_RANDOMIZE);
-    install_syscall_filter(node.disk != nullptr);
-    std::this_thread::sleep_for(start);
-    return 0;
-  }
-  close(attached.read_end);
-  constexpr long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
-                           PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD |
-                           PTRACE_O_EXITKILL;
-  if (ptrace(PTRACE_SEIZE, node.pid, 0, options) != 0) throw_errno("ptrace");
-  add_thread(node, node.pid, node.pid);
-  node.threads.back()->has_started = true;
-  if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
-  wait_until_all_stopped();  // otherwise nodes that start together would race
+  if (node.pid > 0) return;
+
   close(attached.write_end);
-  return node.pid;
+  char byte = 0;
+  if (read(attached.read_end, &byte, 1) != 1) _exit(1);
+  if (getpid() == 1) mount_private_files(node.random_pipe);  // or see why_not_repeatable()
+  if (chdir(node.directory.c_str()) != 0) _exit(1);
+  if (getpid() == 1 && fork_with_id(index + 2) != 0) {
+    // The first process of a namespace is special to the kernel, so it only starts the node.
+    syscall(SYS_close_range, 0, ~0U, 0);
+    while (wait(nullptr) > 0) continue;
+    _exit(0);
+  }
+  clean_environment(command[0], node.directory);
+  personality(ADDR_NO_RANDOMIZE);
+  install_syscall_filter(node.disk != nullptr);
+  std::this_thread::sleep_for(start);
+  execute(command, streams);
 }
 
-/// Called after execve(), before the new program runs.
-void Tracer::prepare_program(TracedThread& thread) {
+void prepare_program(TracedThread& thread) {
   const pid_t tid = thread.tid;
   thread.node.has_program = true;
   ptrace(PTRACE_SYSCALL, tid, 0, 0);  // to the end of execve()
   wait_for_child(tid, __WALL);
-  std::ifstream auxv(fmt::format("/proc/{}/auxv", tid), std::ios::binary);  // see getauxval(3)
+  std::ifstream auxv(proc_path(tid, "auxv"), std::ios::binary);  // see getauxval(3)
   if (!auxv) throw_errno("reading a program's auxiliary vector");
   for (std::uint64_t entry[2]; auxv.read(reinterpret_cast<char*>(entry), sizeof entry);) {
     const auto [type, value] = entry;

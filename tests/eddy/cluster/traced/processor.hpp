@@ -1,7 +1,6 @@
 #pragma once
 
-// Low-level access to traced threads, and what differs between x86-64 and 64-bit ARM: registers,
-// missing system calls, and a few instructions.
+// What differs between x86-64 and 64-bit ARM: registers, system calls and a few instructions.
 
 #include <elf.h>
 #include <sys/ptrace.h>
@@ -16,6 +15,7 @@
 
 namespace eddy {
 
+using Syscalls = std::vector<std::uint64_t>;
 constexpr int no_syscall = 60'000;  ///< a number that no system call has
 /// With this call, the clock's code tells the tracer that a thread is spinning on the clock.
 constexpr int clock_call = no_syscall + 9;
@@ -115,29 +115,5 @@ inline std::string jump_to(std::uint64_t address) {
 const std::vector<std::pair<std::string, std::string>> cycle_counters;  // Go uses the clock
 
 #endif
-
-inline bool read_memory(pid_t tid, std::uint64_t address, void* data, std::size_t size) {
-  const iovec here = {data, size};
-  const iovec there = {reinterpret_cast<void*>(address), size};
-  return process_vm_readv(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
-}
-
-inline bool write_memory(pid_t tid, std::uint64_t address, const void* data, std::size_t size) {
-  const iovec here = {const_cast<void*>(data), size};
-  const iovec there = {reinterpret_cast<void*>(address), size};
-  return process_vm_writev(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
-}
-
-inline Registers get_registers(pid_t tid) {
-  Registers registers = {};
-  const iovec data = {&registers, sizeof registers};
-  ptrace(PTRACE_GETREGSET, tid, NT_PRSTATUS, &data);
-  return registers;
-}
-
-inline void set_registers(pid_t tid, const Registers& registers) {
-  const iovec data = {const_cast<Registers*>(&registers), sizeof registers};
-  ptrace(PTRACE_SETREGSET, tid, NT_PRSTATUS, &data);
-}
 
 }  // namespace eddy

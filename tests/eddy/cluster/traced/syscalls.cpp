@@ -1,68 +1,50 @@
-// Emulates the system calls of traced threads that involve time, waiting or randomness.
+#include "tests/eddy/cluster/traced/syscalls.hpp"
 
-#include <fmt/format.h>
 #include <limits.h>
-#include <linux/futex.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/time.h>
-#include <sys/timerfd.h>
 
-#include <fstream>
-
-#include "tests/eddy/cluster/traced/tracer.hpp"
+#include "tests/eddy/cluster/traced/file_calls.hpp"
 
 namespace eddy {
 namespace {
+
+const Syscalls signalling_calls = {SYS_kill,   SYS_rt_sigqueueinfo,
+                                   SYS_tkill,  SYS_rt_tgsigqueueinfo,
+                                   SYS_tgkill, SYS_pidfd_send_signal};
+// These wait for a socket, which may have a timeout.
+const Syscalls sending_calls = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_connect};
+const Syscalls receiving_calls = {SYS_read,    SYS_readv,  SYS_recvfrom,
+                                  SYS_recvmsg, SYS_accept, SYS_accept4};
+// These wait for files, and return 0 after their timeout.
+const Syscalls polling_calls = {SYS_poll,       SYS_ppoll,       SYS_select,      SYS_pselect6,
+                                SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2};
+const Syscalls other_stopping_calls = {
+    // clocks, random numbers, and the number of processors
+    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
+    SYS_sched_getaffinity,
+    // waits and timers
+    SYS_nanosleep, SYS_clock_nanosleep, SYS_futex, SYS_rt_sigtimedwait, SYS_sched_yield, SYS_getpid,
+    clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer, SYS_alarm,
+    SYS_timer_settime,
+    // may block, or wake another thread
+    SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group};
 
 // Kernel-internal results of a call that a signal has interrupted (linux/errno.h).
 constexpr std::int64_t first_restart_code = -516;      // ERESTART_RESTARTBLOCK
 constexpr std::int64_t restart_unless_handled = -514;  // ERESTARTNOHAND
 constexpr std::int64_t last_restart_code = -512;       // ERESTARTSYS
 
-/// Linux ends waits up to this much late (prctl(2), PR_SET_TIMERSLACK).
-constexpr Time timer_slack = 50us;
-
-/// See Tracer::end_short_sleeps().
-constexpr Time min_idle_sleep = 1ms;
-constexpr Time max_idle_sleep = 10ms;
-
 constexpr Time max_sync_delay = 5ms;
-
-/// Reads a timespec, or a timeval if the unit is 1 us.
-Time read_time(pid_t tid, std::uint64_t address, Time unit = Time(1)) {
-  std::int64_t parts[2] = {};
-  read_memory(tid, address, parts, sizeof parts);
-  if (parts[0] >= Time::max() / 1s) return Time::max();
-  return parts[0] * 1s + parts[1] * unit;
-}
-
-void write_time(pid_t tid, std::uint64_t address, Time time, Time unit = Time(1)) {
-  const std::int64_t parts[2] = {time / 1s, time % 1s / unit};
-  if (address != 0) write_memory(tid, address, parts, sizeof parts);
-}
-
-/// Sets the kernel's timerfd, and waits until it has expired. Returns false if the process has
-/// closed the file.
-bool set_timer_file(Alarms::Id id, Time time) {
-  const auto process = open_process(id.first);
-  const auto file = static_cast<int>(syscall(SYS_pidfd_getfd, process, id.second, 0));
-  close(process);
-  itimerspec setting = {{0, 0}, {0, time.count()}};
-  const bool is_timer = timerfd_settime(file, 0, &setting, nullptr) == 0;
-  while (is_timer && setting.it_value.tv_nsec != 0) timerfd_gettime(file, &setting);
-  close(file);
-  return is_timer;
-}
 
 Time add_clamped(Time a, Time b) {
   return b > Time::max() - a ? Time::max() : a + b;
-}
-
-/// Returns how far the clock `id` is ahead of the node's monotonic clock.
-Time clock_offset(const TracedNode& node, std::uint64_t id) {
-  const bool is_wall = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
-  return Time(is_wall ? node.page->wall_offset_ns : 0);
 }
 
 /// Reads a duration from the thread's memory, and returns when it ends.
@@ -74,7 +56,13 @@ Time relative_deadline(const TracedThread& thread, std::uint64_t address, Time n
 /// Reads a time on the clock `id` from the thread's memory, and converts it to monotonic time.
 Time absolute_deadline(const TracedThread& thread, std::uint64_t address, std::uint64_t id) {
   const Time time = read_time(thread.tid, address);
-  return time == Time::max() ? time : time - clock_offset(thread.node, id);
+  return time == Time::max() ? time : time - thread.node.clock_offset(id);
+}
+
+Time sleep_deadline(const TracedThread& thread, Registers& r, Time now) {
+  if (thread.syscall == SYS_nanosleep) return relative_deadline(thread, r[0], now);
+  if (r[1] & TIMER_ABSTIME) return absolute_deadline(thread, r[2], r[0]);
+  return relative_deadline(thread, r[2], now);
 }
 
 bool inherits_priority(std::uint64_t operation) {
@@ -126,13 +114,13 @@ std::optional<std::int64_t> emulate_query(TracedThread& thread, Registers& r, Ti
   const pid_t tid = thread.tid;
   switch (thread.syscall) {
     case SYS_clock_gettime:
-      write_time(tid, r[1], now + clock_offset(node, r[0]));
+      write_time(tid, r[1], now + node.clock_offset(r[0]));
       return 0;
     case SYS_gettimeofday:
-      write_time(tid, r[0], now + clock_offset(node, CLOCK_REALTIME), 1us);
+      write_time(tid, r[0], now + node.clock_offset(CLOCK_REALTIME), 1us);
       return 0;
     case SYS_time: {
-      const std::int64_t seconds = (now + clock_offset(node, CLOCK_REALTIME)) / 1s;
+      const std::int64_t seconds = (now + node.clock_offset(CLOCK_REALTIME)) / 1s;
       if (r[0] != 0) write_memory(tid, r[0], &seconds, sizeof seconds);
       return seconds;
     }
@@ -159,56 +147,112 @@ std::optional<std::int64_t> emulate_query(TracedThread& thread, Registers& r, Ti
 
 }  // namespace
 
-/// Emulates the call, delays it, or passes it on to the kernel.
-void Tracer::begin_syscall(TracedThread& thread) {
+void install_syscall_filter(bool has_disk) {
+  std::vector<sock_filter> filter;
+  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
+    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
+                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
+  };
+  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
+  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
+  const auto end_if_call = [&](std::uint64_t number, std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
+    end(action);
+  };
+  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
+                                   std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
+    load(offsetof(seccomp_data, args) + 8 * index);
+    add(BPF_JMP | test | BPF_K, value, 0, 1);
+    end(action);
+    load(offsetof(seccomp_data, nr));
+  };
+  load(offsetof(seccomp_data, nr));
+  // A poll for events that does not wait needs no stop.
+  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
+    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
+  for (const Syscalls& calls : {other_stopping_calls, polling_calls, receiving_calls, sending_calls,
+                                signalling_calls, file_changing_calls})
+    for (const auto call : calls) end_if_call(call, SECCOMP_RET_TRACE);
+  // These may make standard input another file, or change whether reading it waits.
+  end_if_argument(SYS_close, 0, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_dup2, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_dup3, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETFL, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_ioctl, 1, BPF_JEQ, FIONBIO, SECCOMP_RET_TRACE);
+  // These wait for a lock, or limit later waits.
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETLKW, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_RCVTIMEO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_SNDTIMEO, SECCOMP_RET_TRACE);
+  for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
+    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
+  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
+  if (has_disk) {
+    for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
+  }
+  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
+  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
+  end(SECCOMP_RET_ALLOW);
+  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
+      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
+    throw_errno("seccomp");
+}
+
+void SyscallEmulator::begin_call(TracedThread& thread) {
   TracedNode& node = thread.node;
-  Registers r = get_registers(thread.tid);
-  if (std::exchange(thread.syscall, r.call()) != SYS_nanosleep) thread.idle_sleep = Time(0);
-  if (begin_file_call(thread, r)) return;
-  const Time now = advance_clock(node);
-  const std::int64_t next_poll = std::exchange(thread.spin_count, 0) + 1;
-  if (const auto result = emulate_query(thread, r, now)) return complete_call(thread, r, *result);
+  Registers& r = thread.registers;
+  thread.enter_syscall();
+  if (begin_file_call(thread)) return;
+  const Time now = node.advance_clock();
+  const std::int64_t next_poll = thread.spin_count + 1;
+  thread.spin_count = 0;
+  if (const auto result = emulate_query(thread, r, now)) return thread.complete_call(*result);
   if (contains(syncing_calls, thread.syscall))
-    return park(thread, r, now + node.random.between(Time(0), max_sync_delay));
+    return park(thread, now + node.random.between(Time(0), max_sync_delay));
 
   switch (thread.syscall) {
     case SYS_sched_yield:
     case clock_call:
       thread.spin_count = next_poll;
-      return complete_call(thread, r, 0);
-    case SYS_exit_group:
-      return run_to_exit(thread);
+      return thread.complete_call(0);
+    case SYS_exit_group:  // see Tracer::run_to_exit()
+      return;
     case SYS_getpid:  // Ruby makes no other call while it busy-waits for a mutex
       thread.spin_count = std::min<std::int64_t>(next_poll, 250);  // others call it as they work
-      return make_ready(thread);
+      return thread.make_ready();
     case SYS_fcntl:
       if (r[1] == F_SETLKW || r[1] == F_OFD_SETLKW) break;
       [[fallthrough]];
     case SYS_ioctl:
-      if (r[0] != STDIN_FILENO) return make_ready(thread);
+      if (r[0] != STDIN_FILENO) return thread.make_ready();
       [[fallthrough]];
     case SYS_close:
     case SYS_dup2:
     case SYS_dup3:
       if (node.has_program) node.other_inputs.insert(thread.pid);
-      return make_ready(thread);
+      return thread.make_ready();
     case SYS_setsockopt:
-      if (r[1] != SOL_SOCKET) return make_ready(thread);
-      socket_timeouts_[{file_of(thread, r[0]), r[2]}] = read_time(thread.tid, r[3], 1us);
-      return complete_call(thread, r, 0);
+      if (r[1] != SOL_SOCKET) return thread.make_ready();
+      socket_timeouts_[{file_of(thread.tid, r[0]), r[2]}] = read_time(thread.tid, r[3], 1us);
+      return thread.complete_call(0);
     case SYS_readv:
       node.random_pipe.fill(node.random);
       break;
     case SYS_read:
       if (r[0] > STDERR_FILENO) node.random_pipe.fill(node.random);
       if (r[0] != STDIN_FILENO || node.other_inputs.contains(thread.pid)) break;
-      return node.host.has_read_all() ? set_state(thread, ThreadState::parked) : make_ready(thread);
+      return node.host.has_read_all() ? thread.set_state(ThreadState::parked) : thread.make_ready();
     case SYS_write:
     case SYS_writev:
       if (r[0] > STDERR_FILENO) break;
       ++node.prints;
       if (thread.syscall == SYS_writev || r[2] > PIPE_BUF) break;
-      return make_ready(thread);  // a short print needs no second stop when it returns
+      return thread.make_ready();  // a short print needs no second stop when it returns
     case SYS_timer_settime:
       if (read_time(thread.tid, r[2] + sizeof(timespec)) > Time(0))
         node.nondeterminism = "uses timer_create(2), whose timers run in real time";
@@ -218,47 +262,38 @@ void Tracer::begin_syscall(TracedThread& thread) {
       [[fallthrough]];
     case SYS_timerfd_settime:
     case SYS_alarm:
-      return complete_call(thread, r, alarms_.set(thread, r, now));
+      return thread.complete_call(alarms_.set(thread, now));
     case SYS_nanosleep:
-    case SYS_clock_nanosleep:
-      return emulate_sleep(thread, r, now);
+    case SYS_clock_nanosleep: {
+      const Time end = sleep_deadline(thread, r, now);
+      park(thread, end);
+      return thread.stretch_short_sleep(now, end);
+    }
     case SYS_futex: {
       const Time end = futex_deadline(thread, r, now);
       if (r[1] & FUTEX_PRIVATE_FLAG && !inherits_priority(r[1] & FUTEX_CMD_MASK)) {
-        const auto wake_waiter = [this](TracedThread& waiter) { unpark(waiter, 0); };
-        const auto result = futexes_.emulate(thread, r, end <= now, wake_waiter);
-        return result ? complete_call(thread, r, *result) : park(thread, r, end);
+        const auto result = futexes_.emulate(thread, end <= now);
+        return result ? thread.complete_call(*result) : park(thread, end);
       }
-      if (end <= now) return complete_call(thread, r, -ETIMEDOUT);
+      if (end <= now) return thread.complete_call(-ETIMEDOUT);
       break;
     }
     default:
       break;
   }
-  pass_to_kernel(thread, r, now, next_poll);
-}
-
-void Tracer::emulate_sleep(TracedThread& thread, Registers& r, Time now) {
-  const bool has_clock = thread.syscall == SYS_clock_nanosleep;
-  const Time end = has_clock && r[1] & TIMER_ABSTIME
-                       ? absolute_deadline(thread, r[2], r[0])
-                       : relative_deadline(thread, has_clock ? r[2] : r[0], now);
-  park(thread, r, end);
-  if (end >= now + min_idle_sleep) return;
-  // Stretch a short sleep; see end_short_sleeps().
-  if (end >= now + timer_slack) thread.idle_sleep = Time(0);
-  thread.idle_sleep = std::clamp(4 * thread.idle_sleep, min_idle_sleep, max_idle_sleep);
-  thread.short_sleep = std::exchange(thread.deadline, now + thread.idle_sleep);
+  pass_to_kernel(thread, now, next_poll);
 }
 
 /// Lets the kernel run the call. The kernel would measure a timeout in real time, so this removes
-/// it, and on_deadline() interrupts the call at its virtual deadline.
-void Tracer::pass_to_kernel(TracedThread& thread, Registers& r, Time now, std::int64_t next_poll) {
+/// it, and the tracer interrupts the call at its virtual deadline.
+void SyscallEmulator::pass_to_kernel(TracedThread& thread, Time now, std::int64_t next_poll) {
+  Registers r = thread.registers;  // a copy, as end_call() restores the original
+  KernelWait& wait = kernel_waits_[thread.tid];
   std::optional<CallTimeout> timeout = timeout_of(thread, r, now);
   const bool sends = contains(sending_calls, thread.syscall);
   if (!socket_timeouts_.empty() && (sends || contains(receiving_calls, thread.syscall))) {
     const auto limit =
-        socket_timeouts_.find({file_of(thread, r[0]), sends ? SO_SNDTIMEO : SO_RCVTIMEO});
+        socket_timeouts_.find({file_of(thread.tid, r[0]), sends ? SO_SNDTIMEO : SO_RCVTIMEO});
     if (limit != socket_timeouts_.end() && limit->second > Time(0))
       timeout = CallTimeout{now + limit->second, 0, r[0]};  // no argument changes
   }
@@ -266,27 +301,26 @@ void Tracer::pass_to_kernel(TracedThread& thread, Registers& r, Time now, std::i
     thread.spin_count = next_poll;
   } else if (timeout && (timeout->end < Time::max() || thread.syscall != SYS_futex)) {
     // This includes infinite waits: even ignored signals interrupt a traced thread, and
-    // end_syscall() must then restart the call.
-    thread.registers = r;
-    thread.rewritten = true;
-    thread.deadline = std::min(add_jitter(thread.node, timeout->end), thread.interrupted_deadline);
+    // end_call() must then restart the call.
+    wait.is_rewritten = true;
+    thread.deadline = std::min(add_jitter(thread.node, timeout->end), wait.restart_deadline);
     r[timeout->argument] = timeout->infinite;
     set_registers(thread.tid, r);
   }
-  thread.interrupted_deadline = Time::max();
-  start_step(thread, Until::end_of_syscall);
+  wait.restart_deadline = Time::max();
+  thread.resume(Until::end_of_syscall);
 }
 
-void Tracer::end_syscall(TracedThread& thread) {
-  if (std::exchange(thread.rewritten, false)) {
+void SyscallEmulator::end_call(TracedThread& thread) {
+  KernelWait& wait = kernel_waits_[thread.tid];
+  if (wait.is_rewritten) {
     Registers& r = thread.registers;
     auto result = static_cast<std::int64_t>(get_registers(thread.tid).result());
     const bool interrupted =
         result == -EINTR || (first_restart_code <= result && result <= last_restart_code);
-    if (interrupted && thread.timed_out) {
-      result = thread.syscall == SYS_futex               ? -ETIMEDOUT
-               : contains(polling_calls, thread.syscall) ? 0
-                                                         : -EAGAIN;
+    if (interrupted && wait.has_timed_out) {
+      result = thread.syscall == SYS_futex ? -ETIMEDOUT : -EAGAIN;
+      if (contains(polling_calls, thread.syscall)) result = 0;
       if (thread.syscall == SYS_select || thread.syscall == SYS_pselect6) {
         const std::string empty_set((r[0] + 63) / 64 * 8, '\0');
         for (const std::uint64_t set : {r[1], r[2], r[3]})
@@ -294,7 +328,7 @@ void Tracer::end_syscall(TracedThread& thread) {
       }
     } else if (interrupted) {
       result = restart_unless_handled;
-      thread.interrupted_deadline = thread.deadline;
+      wait.restart_deadline = thread.deadline;
     }
     r.result() = static_cast<std::uint64_t>(result);
     set_registers(thread.tid, r);
@@ -303,172 +337,55 @@ void Tracer::end_syscall(TracedThread& thread) {
     alarms_.cancel({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
   update_disk(thread);
   thread.deadline = Time::max();
-  thread.in_vfork = thread.timed_out = false;
+  thread.in_vfork = wait.is_rewritten = wait.has_timed_out = false;
   if (contains(signalling_calls, thread.syscall)) {
-    mark_killed_threads(thread.node);
+    thread.node.mark_killed_threads();
     interrupt_parked(thread.node);
   }
-  make_ready(thread);
+  thread.make_ready();
 }
 
-/// Completes the system call with this result, bypassing the kernel.
-void Tracer::complete_call(TracedThread& thread, Registers& r, std::int64_t result) {
-  r.skip_call(thread.tid);
-  r.result() = static_cast<std::uint64_t>(result);
-  set_registers(thread.tid, r);
-  make_ready(thread);
-}
-
-/// Returns when a wait with this deadline really ends.
-Time Tracer::add_jitter(TracedNode& node, Time end) {
-  return add_clamped(end, lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
-}
-
-void Tracer::park(TracedThread& thread, const Registers& registers, Time end) {
-  thread.registers = registers;
-  thread.deadline = add_jitter(thread.node, end);
-  set_state(thread, ThreadState::parked);
-}
-
-void Tracer::unpark(TracedThread& thread, std::int64_t result) {
-  futexes_.remove(thread);
-  complete_call(thread, thread.registers, result);
-}
-
-std::optional<std::int64_t> Futexes::emulate(TracedThread& thread, Registers& r, bool has_expired,
-                                             const std::function<void(TracedThread&)>& wake) {
-  const auto operation = r[1] & FUTEX_CMD_MASK;
-  const bool waits = operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET;
-  const bool requeues = operation == FUTEX_REQUEUE || operation == FUTEX_CMP_REQUEUE;
-  const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
-  const auto bits = has_bits ? static_cast<std::uint32_t>(r[5]) : ~0U;
-  if (operation == FUTEX_WAKE_OP) return -ENOSYS;
-  if (waits || operation == FUTEX_CMP_REQUEUE) {
-    std::uint32_t value = 0;
-    if (!read_memory(thread.tid, r[0], &value, sizeof value)) return -EFAULT;
-    if (value != static_cast<std::uint32_t>(waits ? r[2] : r[5])) return -EAGAIN;
+void SyscallEmulator::time_out(TracedThread& thread) {
+  if (thread.state() == ThreadState::blocked) {
+    kernel_waits_[thread.tid].has_timed_out = true;
+    return;
   }
-  if (waits) {
-    if (has_expired) return -ETIMEDOUT;
-    thread.futex = r[0];
-    thread.futex_bits = bits;
-    waiters_.push_back(&thread);
-    return std::nullopt;
-  }
-  const auto to_wake = static_cast<std::int64_t>(static_cast<int>(r[2]));
-  const auto to_move = requeues ? static_cast<std::int64_t>(static_cast<int>(r[3])) : 0;
-  std::int64_t count = 0;
-  for (TracedThread* const waiter : std::vector(waiters_)) {
-    if (waiter->pid != thread.pid || waiter->futex != r[0] || !(waiter->futex_bits & bits))
-      continue;
-    if (count >= to_wake + to_move) break;
-    if (count++ < to_wake)
-      wake(*waiter);
-    else
-      waiter->futex = r[4];
-  }
-  return count;
+  update_disk(thread);  // a sync takes effect when it returns
+  futexes_.remove(&thread);
+  thread.complete_call(thread.syscall == SYS_futex ? -ETIMEDOUT : 0);
 }
 
-/// Ends the waits of parked threads that a signal interrupts.
-void Tracer::interrupt_parked(TracedNode& node) {
+void SyscallEmulator::interrupt_parked(TracedNode& node) {
   std::set<pid_t> interrupted;  // a signal to a process interrupts only one of its threads
   for (const auto& thread : node.threads) {
-    if (thread->state != ThreadState::parked || contains(syncing_calls, thread->syscall)) continue;
-    SignalSets signals(thread->tid);
-    if (interrupted.contains(thread->pid)) signals.shared = 0;
-    if (signals.effective() == 0) continue;
+    if (thread->state() != ThreadState::parked || contains(syncing_calls, thread->syscall))
+      continue;
+    const ProcFile status(thread->tid, "status");
+    const auto shared = interrupted.contains(thread->pid) ? 0 : status.number("ShdPnd", 16);
+    if (((status.number("SigPnd", 16) | shared) & effective_signals(status)) == 0) continue;
     interrupted.insert(thread->pid);
     if (thread->syscall == SYS_read) {
-      start_step(*thread, Until::end_of_syscall);
+      thread->resume(Until::end_of_syscall);
       continue;
     }
     Registers& r = thread->registers;
-    const Time left = thread->deadline - advance_clock(node);
+    const Time left = thread->deadline - node.advance_clock();
     if (thread->syscall == SYS_nanosleep) write_time(thread->tid, r[1], left);
     if (thread->syscall == SYS_clock_nanosleep && !(r[1] & TIMER_ABSTIME))
       write_time(thread->tid, r[3], left);
-    unpark(*thread, -EINTR);
+    futexes_.remove(thread.get());
+    thread->complete_call(-EINTR);
   }
 }
 
-void Tracer::offer_input(TracedNode& node) {
-  wake_soon(node);
-  end_short_sleeps(node);
-  for (const auto& thread : node.threads) {  // some may poll or busy-wait for input
-    thread->backoff = Time(0);
-    if (thread->state == ThreadState::ready &&
-        (std::exchange(thread->spin_count, 0) > 0 || thread->was_preempted))
-      make_ready(*thread);
-  }
-  for (const auto& thread : node.threads)
-    if (thread->state == ThreadState::parked && thread->syscall == SYS_read)
-      return make_ready(*thread);
+void SyscallEmulator::park(TracedThread& thread, Time end) {
+  thread.deadline = add_jitter(thread.node, end);
+  thread.set_state(ThreadState::parked);
 }
 
-SignalSets::SignalSets(pid_t tid) {
-  std::ifstream status(fmt::format("/proc/{}/status", tid));
-  for (std::string line; std::getline(status, line);) {
-    const auto set = [&](const char* name, std::uint64_t& signals) {
-      if (line.starts_with(name)) signals = std::stoull(line.substr(8), nullptr, 16);
-    };
-    set("SigPnd:\t", pending);
-    set("ShdPnd:\t", shared);
-    set("SigBlk:\t", blocked);
-    set("SigIgn:\t", ignored);
-    set("SigCgt:\t", caught);
-  }
-}
-
-std::uint64_t SignalSets::effective() const {
-  std::uint64_t without_effect = 0;
-  for (const int signal : {SIGCHLD, SIGURG, SIGWINCH, SIGCONT})
-    without_effect |= 1ULL << (signal - 1);
-  return (pending | shared) & ~blocked & ~ignored & (caught | ~without_effect);
-}
-
-std::int64_t Alarms::set(TracedThread& thread, Registers& r, Time now) {
-  TracedNode& node = thread.node;
-  const bool is_file = thread.syscall == SYS_timerfd_settime;
-  const bool is_alarm = thread.syscall == SYS_alarm;
-  const Time unit = is_file ? Time(1) : Time(1us);
-  const std::uint64_t setting = is_file ? r[2] : r[1];  // the interval, then the first time
-  const std::uint64_t old_setting = is_file ? r[3] : is_alarm ? 0 : r[2];
-  const Time first =
-      is_alarm ? static_cast<std::int64_t>(r[0]) * 1s : read_time(thread.tid, setting + 16, unit);
-  const Time interval = is_alarm ? Time(0) : read_time(thread.tid, setting, unit);
-
-  const Id id = {thread.pid, is_file ? static_cast<int>(r[0]) : -1};
-  Time left{0};
-  Time old_interval{0};
-  if (const auto old = alarms_.extract(id)) {
-    left = std::max(old.mapped().deadline - now, Time(1));
-    old_interval = old.mapped().interval;
-  }
-  write_time(thread.tid, old_setting, old_interval, unit);
-  if (old_setting != 0) write_time(thread.tid, old_setting + 16, left, unit);
-  Time deadline = now + first;
-  if (is_file) {
-    set_timer_file(id, Time(0));  // clears an unread expiration
-    if (r[1] & TFD_TIMER_ABSTIME) {
-      std::uint64_t clock = CLOCK_MONOTONIC;
-      std::ifstream info(fmt::format("/proc/{}/fdinfo/{}", thread.pid, id.second));
-      for (std::string word; info >> word;)
-        if (word == "clockid:") info >> clock;
-      deadline = first - clock_offset(node, clock);
-    }
-  }
-  if (first > Time(0)) alarms_[id] = {&node, deadline, interval};
-  return is_alarm ? (left + 1s - Time(1)) / 1s : 0;
-}
-
-void Alarms::fire(Id id) {
-  const bool is_signal = id.second < 0;
-  if (is_signal) kill(id.first, SIGALRM);
-  Alarm& alarm = alarms_.at(id);
-  alarm.deadline += alarm.interval;
-  const bool was_closed = !is_signal && !set_timer_file(id, Time(1));
-  if (was_closed || alarm.interval <= Time(0)) cancel(id);
+/// Returns when a wait with this deadline really ends.
+Time SyscallEmulator::add_jitter(TracedNode& node, Time end) const {
+  return add_clamped(end, lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
 }
 
 }  // namespace eddy
