@@ -24,15 +24,13 @@ std::vector<Flag> common_flags(SeedLimits& limits, SaveOptions& save) {
           store_flag(save.store)};
 }
 
-void print_coverage(const Coverage& coverage) {
-  std::cout << fmt::format(
-      "covered     {:.0f} s of load on {} nodes: {} operations ({} succeeded), {} messages\n",
-      coverage.load_s, join(coverage.node_counts, ", "), coverage.operations,
-      coverage.ok_operations, coverage.messages);
+void print_coverage(const SeedResults& results) {
+  std::cout << fmt::format("covered     {:.0f} s of load, {} operations\n", results.load_s,
+                           results.operations);
   Strings counts, untried;
   for (const std::string& fault : fault_names()) {
-    if (coverage.faults.contains(fault))
-      counts.push_back(fmt::format("{} {}", coverage.faults.at(fault), fault));
+    if (results.faults.contains(fault))
+      counts.push_back(fmt::format("{} {}", results.faults.at(fault), fault));
     else
       untried.push_back(fault);
   }
@@ -50,7 +48,7 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOption
                            results.passed, results.inconclusive.size(), results.failed.size(),
                            base.seed, results.interrupted ? " (interrupted)" : "");
   if (results.failed.empty() && results.passed > 0) {
-    print_coverage(results.coverage);
+    print_coverage(results);
     if (find_workload(base.workload).has_transactions)
       std::cout << "checked     " << join(base.consistency_models, ", ") << '\n';
   }
@@ -168,7 +166,6 @@ int fuzz_command(const Arguments& args) {
   test.consistency_models.clear();
   SaveOptions save;
   SeedLimits limits = {.seeds = 0, .processes = processor_count(), .time_s = 60};
-  int node_count = 0;
   Strings faults = fault_names();
   faults.insert(faults.begin(), "default");
   std::vector<Flag> shared =
@@ -183,19 +180,19 @@ int fuzz_command(const Arguments& args) {
       {"time", "SECONDS", &limits.time_s, "time to search; --seeds disables the default", 0.001},
       {"seeds", "N", &limits.seeds, "stop after this many tests", 1},
       {"seed", "N", &test.seed, "seed of the first test (default: random)", 0, 0x1p63},
-      {"node-count", "N", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
+      {"node-count", "N", &tests.node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
   const auto given = args.parse(concat({shared, own, common_flags(limits, save)}));
 
   require(given.contains("workload"), "--workload is missing");
   if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000'000;
   if (given.contains("seeds") && !given.contains("time")) limits.time_s = 0;
   if (!given.contains("seeds")) limits.seeds = UINT32_MAX;
-  if (node_count > 0) tests.node_count = test.node_count = node_count;
+  if (tests.node_count > 0) test.node_count = tests.node_count;
   test.simulate = test.strict = true;
   test.node_arguments = args.node_args;
   const Strings named = test.faults;
   test.faults = expand_faults(named);
-  if (node_count == 1)
+  if (tests.node_count == 1)
     for (const std::string& fault : faults_with(FaultKind::between_nodes, test.faults)) {
       require(!contains(named, fault), "--nemesis " + fault + " needs at least two nodes");
       std::erase(test.faults, fault);

@@ -14,10 +14,8 @@
 namespace eddy {
 
 // The pool's processes send their results as JSON.
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Coverage, load_s, operations, ok_operations, messages,
-                                   node_counts, faults)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedResults, notes, passed, inconclusive, failed, coverage,
-                                   strict_only)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedResults, notes, passed, inconclusive, failed, load_s,
+                                   operations, faults, strict_only)
 
 namespace {
 
@@ -36,12 +34,9 @@ SeedResults run_seed(const TestOptions& test, const OnProgress& on_progress) {
   if (trial.results.passed()) {
     seed.passed = 1;
     seed.notes = trial.node_notes;
-    seed.coverage = {.load_s = glomers::to_ms(trial.main_phase) / 1000,
-                     .operations = trial.traffic.operations,
-                     .ok_operations = sum_of(trial.results.stats).ok,
-                     .messages = trial.traffic.client_messages + trial.traffic.server_messages,
-                     .node_counts = {test.node_count}};
-    for (const FaultSpan& span : effective_faults(trial)) ++seed.coverage.faults[span.kind->name];
+    seed.load_s = glomers::to_ms(trial.main_phase) / 1000;
+    seed.operations = trial.traffic.operations;
+    for (const FaultSpan& span : effective_faults(trial)) ++seed.faults[span.kind->name];
     for (const auto& [kind, note] : strict_only_notes(trial.results))
       seed.strict_only[kind] = prefix + note;
   } else if (trial.results.is_inconclusive()) {
@@ -58,12 +53,9 @@ void add_seed(SeedResults seed, SeedResults& total) {
   total.failed.merge(seed.failed);
   total.strict_only.merge(seed.strict_only);
   if (total.notes.empty()) total.notes = seed.notes;
-  total.coverage.load_s += seed.coverage.load_s;
-  total.coverage.operations += seed.coverage.operations;
-  total.coverage.ok_operations += seed.coverage.ok_operations;
-  total.coverage.messages += seed.coverage.messages;
-  total.coverage.node_counts.merge(seed.coverage.node_counts);
-  for (const auto& [fault, count] : seed.coverage.faults) total.coverage.faults[fault] += count;
+  total.load_s += seed.load_s;
+  total.operations += seed.operations;
+  for (const auto& [fault, count] : seed.faults) total.faults[fault] += count;
 }
 
 /// Sets the verdict and completes the notes.
@@ -72,7 +64,7 @@ void conclude(const SeedTests& tests, SeedResults& results) {
   for (const std::string& note : option_notes(tests.base)) results.notes.push_back(note);
   for (const auto& [kind, note] : results.strict_only) results.notes.push_back(note);
   Strings idle = possible_faults(tests.base);
-  for (const auto& [fault, count] : results.coverage.faults) std::erase(idle, fault);
+  for (const auto& [fault, count] : results.faults) std::erase(idle, fault);
   if (is_sweep && results.passed > 0 && !idle.empty())
     results.notes.push_back(fmt::format(
         "--nemesis {} did nothing in any seed that passed: no node or message was affected",
@@ -156,7 +148,7 @@ TestOptions SeedTests::at(std::uint64_t seed) const {
   test.node_count = one_of({2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5}, random);
   if (!faults_with(FaultKind::permanent, test.faults).empty())  // a majority must survive
     test.node_count = std::max(test.node_count, 3);
-  test.node_count = node_count.value_or(test.node_count);
+  if (node_count > 0) test.node_count = node_count;
   test.concurrency = one_of({"2n", "4n", "8n"}, random);
 
   // The nodes' timeouts are unknown, so each test draws its own time scale. Most rates are low,

@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 
@@ -19,7 +18,7 @@ struct SeedTests {
   /// Has the first seed. Fuzzing uses its workload and its program, and chooses among its faults.
   TestOptions base;
   SearchKind kind = SearchKind::sweep;
-  std::optional<int> node_count = {};  ///< for fuzzing; if not set, each test picks its own
+  int node_count = 0;  ///< for fuzzing; if 0, each test picks its own
 
   /// Returns the test for a seed. For fuzzing it has a random cluster, load, latency and faults.
   TestOptions at(std::uint64_t seed) const;
@@ -32,21 +31,15 @@ struct SeedLimits {
   double time_s = 0;  ///< stop at the first result after this much real time; 0 means no limit
 };
 
-/// Totals over the seeds that passed.
-struct Coverage {
-  double load_s = 0;  ///< in virtual time
-  std::uint64_t operations = 0;
-  std::uint64_t ok_operations = 0;
-  std::uint64_t messages = 0;
-  std::set<int> node_counts = {};
-  std::map<std::string, std::uint64_t> faults = {};  ///< how often each fault took effect
-};
-
 struct SeedResults : Conclusion {
   std::uint64_t passed = 0;
   std::set<std::uint64_t> inconclusive;
   std::map<std::uint64_t, std::string> failed;  ///< why each of these seeds failed
-  Coverage coverage;
+
+  // What the seeds that passed have covered.
+  double load_s = 0;  ///< in virtual time
+  std::uint64_t operations = 0;
+  std::map<std::string, std::uint64_t> faults;  ///< how often each fault took effect
   /// For each kind of anomaly that only --strict reports, a note about one passing seed.
   std::map<std::string, std::string> strict_only;
 };
