@@ -13,7 +13,6 @@
 #include <memory>
 #include <thread>
 #include <utility>
-#include <vector>
 
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/workloads/usage_error.hpp"
@@ -145,15 +144,13 @@ void run_jobs(std::uint64_t count, std::uint64_t processes, const Job& job,
   Pool(count, processes, job, on_result).run(on_wait);
 }
 
-JobResult run_job(const std::function<Json()>& job) {
-  JobResult result;
-  run_jobs(
-      1, 1, [&](std::uint64_t) { return job(); },
-      [&](std::uint64_t, const JobResult& only) {
-        result = only;
-        return true;
-      });
-  return result;
+std::vector<JobResult> collect_jobs(std::uint64_t count, std::uint64_t processes, const Job& job) {
+  std::vector<JobResult> results(count);
+  run_jobs(count, processes, job, [&](std::uint64_t number, const JobResult& result) {
+    results[number] = result;
+    return true;
+  });
+  return results;
 }
 
 unsigned processor_count() {

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "tests/eddy/check/json.hpp"
 
@@ -29,8 +30,13 @@ void run_jobs(
     std::uint64_t count, std::uint64_t processes, const Job& job, const OnResult& on_result,
     const std::function<void()>& on_wait = [] {});
 
+/// Like run_jobs(), but returns all results, in the order of the jobs.
+std::vector<JobResult> collect_jobs(std::uint64_t count, std::uint64_t processes, const Job& job);
+
 /// Runs one job in a copy of this process.
-JobResult run_job(const std::function<Json()>& job);
+inline JobResult run_job(const std::function<Json()>& job) {
+  return collect_jobs(1, 1, [&](std::uint64_t) { return job(); })[0];
+}
 
 unsigned processor_count();
 

@@ -18,21 +18,7 @@ namespace {
 
 /// Schedules run in batches of this size. Those of one batch do not see each other's states, so in
 /// larger batches more of them run in vain; in smaller ones, processes wait for each other.
-constexpr std::size_t batch_size = 512;
-
-/// Runs the next batch of schedules, from index `first` on, in parallel. Throws Interrupted.
-std::vector<JobResult> run_batch(const ExploredTest& test, const std::vector<Schedule>& schedules,
-                                 std::size_t first, const StateHashes& known, unsigned processes) {
-  std::vector<JobResult> results(std::min(batch_size, schedules.size() - first));
-  run_jobs(
-      results.size(), processes,
-      [&](std::uint64_t i) { return Json(run_schedule(test, schedules[first + i], &known)); },
-      [&](std::uint64_t i, const JobResult& result) {
-        results[i] = result;
-        return true;
-      });
-  return results;
-}
+constexpr std::uint64_t batch_size = 512;
 
 /// Adds the trial's states to the known ones, and the schedules that deviate once more to `next`,
 /// unless that is null. Returns false if the trial has reached a known state.
@@ -58,8 +44,11 @@ void run_levels(const ExploredTest& test, const ExploreOptions& options, Explora
     Level& level = found.levels.emplace_back(Level{found.levels.size(), schedules.size()});
     const bool is_last = level.deviations == options.deviations;
     while (level.run < level.total) {
-      for (const auto& [value, error] :
-           run_batch(test, schedules, level.run, known, options.processes)) {
+      const auto job = [&, first = level.run](std::uint64_t i) {
+        return Json(run_schedule(test, schedules[first + i], &known));
+      };
+      const std::uint64_t count = std::min(batch_size, level.total - level.run);
+      for (const auto& [value, error] : collect_jobs(count, options.processes, job)) {
         const Schedule& schedule = schedules[level.run++];
         const ExploredTrial trial =
             error.empty() ? value.get<ExploredTrial>() : ExploredTrial{{}, failed, error};
