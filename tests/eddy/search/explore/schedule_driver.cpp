@@ -16,16 +16,16 @@ namespace {
 /// Tiny tests have hundreds of events, or thousands if nodes have heartbeats.
 constexpr std::uint64_t max_events = 100'000;
 
-/// Mixes another number into a hash.
-std::uint64_t hash_combine(std::uint64_t hash, std::uint64_t number) {
-  return Random(hash * 0x9e3779b97f4a7c15ULL + number).next();
-}
-
-std::uint64_t hash_combine(std::uint64_t hash, Time time) {
-  return hash_combine(hash, static_cast<std::uint64_t>(time.count()));
-}
-
 constexpr std::hash<std::string> hash_of;
+
+std::uint64_t ticks(Time time) {
+  return static_cast<std::uint64_t>(time.count());
+}
+
+/// Mixes the numbers into the hash, in order.
+void mix(StateHash& hash, std::initializer_list<std::uint64_t> numbers) {
+  for (const std::uint64_t each : numbers) hash = Random(hash * 0x9e3779b97f4a7c15U + each).next();
+}
 
 /// Hashes the events of each member of the network, in order, and the messages in flight. A
 /// member's state depends only on what happened to it and when, so two trials with the same events
@@ -41,34 +41,27 @@ class StateHasher {
     const auto sent = messages.extract(event.message_id);  // empty for a duplicate
     if (event.kind == NetworkEvent::Kind::lost) return;
     const std::uint64_t hash = sent ? sent.mapped() : hash_of(to_line(event.message));
-    std::uint64_t& member = members_[event.message.dest];
-    member = hash_combine(hash_combine(member, hash), event.time);
+    mix(members_[event.message.dest], {hash, ticks(event.time)});
   }
 
   /// Records an event other than a message.
   void add(const std::string& member, const std::string& what, Time time) {
-    std::uint64_t& hash = members_[member];
-    hash = hash_combine(hash_combine(hash, hash_of(what)), time);
+    mix(members_[member], {hash_of(what), ticks(time)});
   }
 
-  /// Records that the receiver has accepted a message. It handles them in this order.
-  void taken(const std::string& receiver) { taken_.push_back(receiver); }
-
-  void handed_over(const std::string& receiver) {
-    const auto first = std::find(taken_.begin(), taken_.end(), receiver);
-    if (first != taken_.end()) taken_.erase(first);
+  // Dequeued messages are delivered in the same order, so that order is part of the state.
+  void on_dequeue(const std::string& receiver) { dequeued_.push_back(receiver); }
+  void on_delivery(const std::string& receiver) {
+    const auto first = std::find(dequeued_.begin(), dequeued_.end(), receiver);
+    if (first != dequeued_.end()) dequeued_.erase(first);
   }
 
   StateHash state() const {
     StateHash state = 0;
-    for (const auto& [member, past] : members_)
-      state = hash_combine(hash_combine(state, hash_of(member)), past);
-    for (const auto& [receiver, messages] : in_flight_) {
-      if (messages.empty()) continue;
-      state = hash_combine(state, hash_of(receiver));
-      for (const auto& [id, message] : messages) state = hash_combine(state, message);
-    }
-    for (const std::string& receiver : taken_) state = hash_combine(state, hash_of(receiver));
+    for (const auto& [member, past] : members_) mix(state, {hash_of(member), past});
+    for (const auto& [receiver, messages] : in_flight_)
+      for (const auto& [id, message] : messages) mix(state, {message});  // it names its receiver
+    for (const std::string& receiver : dequeued_) mix(state, {hash_of(receiver)});
     return state;
   }
 
@@ -76,9 +69,11 @@ class StateHasher {
   std::map<std::string, std::uint64_t> members_;  ///< hashes of what happened to them
   /// Hashes of the messages in flight, by receiver and message id.
   std::map<std::string, std::map<std::uint64_t, std::uint64_t>> in_flight_;
-  Strings taken_;  ///< receivers
+  Strings dequeued_;  ///< the receivers of messages that are not yet delivered
 };
 
+/// The network and the hosts call it before each message and each timer. These calls are the choice
+/// points. It also starts the script's operations, and ends all faults at the time limit.
 class ScheduleDriver : public TrialDriver {
  public:
   ScheduleDriver(const ExploredTest& test, const Schedule& schedule, DriverLog& log,
@@ -88,7 +83,6 @@ class ScheduleDriver : public TrialDriver {
   void begin(const TrialContext& context, Workers& workers,
              std::function<void()> on_over) override {
     context_ = &context;
-    cluster_ = &context.cluster;
     workers_ = &workers;
     on_over_ = std::move(on_over);
     context.loop.after(test_.options.time_limit(), [this] { close(); });
@@ -114,7 +108,7 @@ class ScheduleDriver : public TrialDriver {
   };
 
   bool has_choice_points() const { return context_ && !closed_; }
-  bool is_node(const std::string& id) const { return contains(cluster_->ids(), id); }
+  bool is_node(const std::string& id) const { return contains(context_->cluster.ids(), id); }
 
   // Choice points
 
@@ -143,14 +137,13 @@ class ScheduleDriver : public TrialDriver {
   }
 
   StateHash state() const {
-    StateHash state = hash_combine(hasher_.state(), context_->loop.now());
-    state = hash_combine(hash_combine(hash_combine(state, begun_), ended_), waits_for_timer_);
-    state = hash_combine(state, next_operation_.value_or(Time(-1)));
-    for (const Held& held : held_)
-      state = hash_combine(hash_combine(state, held.hash), held.until_timer);
-    for (const std::string& node : timer_first_) state = hash_combine(state, hash_of(node));
+    StateHash state = hasher_.state();
+    mix(state, {ticks(context_->loop.now()), ticks(next_operation_.value_or(Time(-1)))});
+    mix(state, {begun_, ended_, waits_for_timer_});
+    for (const Held& held : held_) mix(state, {held.hash, held.until_timer});
+    for (const std::string& node : timer_first_) mix(state, {hash_of(node)});
     for (const auto& [number, fault] : faults_)
-      state = hash_combine(hash_combine(state, hash_of(fault.what)), fault.ends);
+      mix(state, {hash_of(fault.what), ticks(fault.ends)});
     return state;
   }
 
@@ -171,11 +164,11 @@ class ScheduleDriver : public TrialDriver {
     }
   }
 
-  void on_dequeue(const Message& message) override { hasher_.taken(message.dest); }
+  void on_dequeue(const Message& message) override { hasher_.on_dequeue(message.dest); }
 
   Action before_delivery(const Message& message, bool involves_client) override {
     const std::string& receiver = message.dest;
-    hasher_.handed_over(receiver);
+    hasher_.on_delivery(receiver);
     if (!context_) return Action::deliver;
     const bool to_node = is_node(receiver);
     if (!to_node && (involves_client || !contains(service_names, receiver))) return Action::deliver;
@@ -238,7 +231,7 @@ class ScheduleDriver : public TrialDriver {
     after_event(node, true);
     if (!waits_for_timer_) return;
     waits_for_timer_ = false;
-    plan_operation(Time(0));
+    plan_operation(/*has_waited=*/true);
   }
 
   void expect_timer(const std::string& node) {
@@ -269,7 +262,7 @@ class ScheduleDriver : public TrialDriver {
 
   void isolate(Deviation fault, const std::string& node) {
     Cut cut;
-    for (const std::string& other : cluster_->ids()) {
+    for (const std::string& other : context_->cluster.ids()) {
       if (other == node) continue;
       if (fault != Deviation::deaf) cut.insert({node, other});
       if (fault != Deviation::mute) cut.insert({other, node});
@@ -295,9 +288,9 @@ class ScheduleDriver : public TrialDriver {
     const FaultKind& kind = fault_kind(pauses ? FaultId::pause : FaultId::kill);
     stopped_[node] = &kind;
     if (pauses)
-      cluster_->pause(node);
+      context_->cluster.pause(node);
     else
-      cluster_->kill(node);
+      context_->cluster.kill(node);
     // Faults may overlap, so each op lists all nodes that are currently stopped.
     const auto record = [this, node, &kind](const std::string& f) {
       hasher_.add(node, f, context_->loop.now());
@@ -312,9 +305,9 @@ class ScheduleDriver : public TrialDriver {
       stopped_.erase(node);
       record(kind.end_f);
       if (pauses)
-        cluster_->resume(node);
+        context_->cluster.resume(node);
       else
-        cluster_->restart(node);
+        context_->cluster.restart(node);
     };
     if (fault == Deviation::killed)
       end();
@@ -323,15 +316,15 @@ class ScheduleDriver : public TrialDriver {
   }
 
   bool can_crash(const std::string& node) const {
-    const std::size_t count = cluster_->ids().size();
+    const std::size_t count = context_->cluster.ids().size();
     return contains(test_.options.faults, "crash-stop") && !stopped_.contains(node) &&
-           count - cluster_->survivors().size() < max_crashes(count);
+           count - context_->cluster.survivors().size() < max_crashes(count);
   }
 
   void crash(const std::string& node) {
     const FaultKind& kind = fault_kind(FaultId::crash_stop);
     stopped_[node] = &kind;
-    cluster_->crash(node);
+    context_->cluster.crash(node);
     hasher_.add(node, kind.begin_f, context_->loop.now());
     context_->record_fault(kind.begin_f, Json::array({node}));
   }
@@ -353,14 +346,11 @@ class ScheduleDriver : public TrialDriver {
            workers_->at(test_.script[begun_].worker).is_idle();
   }
 
-  void plan_operation() {
-    if (begun_ < test_.script.size()) plan_operation(test_.script[begun_].wait);
-  }
-
-  /// Schedules the next operation after `wait`. It is deferred if the schedule says `late` or its
-  /// client is busy.
-  void plan_operation(Time wait) {
-    if (next_operation_) return;
+  /// Schedules the next operation, normally after its wait in the script. It is deferred if the
+  /// schedule says `late` or its worker is busy.
+  void plan_operation(bool has_waited = false) {
+    if (begun_ == test_.script.size() || next_operation_) return;
+    const Time wait = has_waited ? Time(0) : test_.script[begun_].wait;
     const Time handling_time = sees_timers_ ? Time(1) : 10ms;  // for the last operation's messages
     next_operation_ = context_->loop.now() + wait + handling_time;
     context_->loop.at(*next_operation_, [this, number = begun_] {
@@ -370,7 +360,7 @@ class ScheduleDriver : public TrialDriver {
       const std::string event = fmt::format("operation {} of the script", begun_ + 1);
       waits_for_timer_ = has_choice_points() && pass_choice_point({Deviation::late}, event, "");
       if (!waits_for_timer_) return begin_operation();
-      expect_timer(cluster_->ids().front());
+      expect_timer(context_->cluster.ids().front());
     });
   }
 
@@ -389,7 +379,7 @@ class ScheduleDriver : public TrialDriver {
 
   void close() {
     // An idle node has no event before which it could crash.
-    for (const std::string& node : cluster_->ids()) {
+    for (const std::string& node : context_->cluster.ids()) {
       if (!can_crash(node)) continue;
       hasher_.add(node, "end of the window", context_->loop.now());
       if (pass_choice_point({Deviation::crashed}, "the end of the window", node)) crash(node);
@@ -397,7 +387,7 @@ class ScheduleDriver : public TrialDriver {
     closed_ = true;
     timer_first_.clear();
     held_.clear();
-    for (const std::string& node : cluster_->ids()) context_->network.release(node);
+    for (const std::string& node : context_->cluster.ids()) context_->network.release(node);
     for (const std::string& service : service_names) context_->network.release(service);
     for (auto& [number, fault] : std::exchange(faults_, {})) fault.end();
     waits_for_timer_ = false;
@@ -406,7 +396,8 @@ class ScheduleDriver : public TrialDriver {
   }
 
   void end_if_over() {
-    if (closed_ && ended_ == test_.script.size() && on_over_) std::exchange(on_over_, nullptr)();
+    if (!closed_ || ended_ < test_.script.size() || !on_over_) return;
+    std::exchange(on_over_, nullptr)();
   }
 
   const ExploredTest& test_;
@@ -418,7 +409,6 @@ class ScheduleDriver : public TrialDriver {
   const bool sees_timers_ = !is_traced(test_.options);
   // These are null until begin().
   const TrialContext* context_ = nullptr;
-  Cluster* cluster_ = nullptr;
   Workers* workers_ = nullptr;
   std::function<void()> on_over_;
   bool closed_ = false;  ///< the time limit has passed, so there are no more choice points
