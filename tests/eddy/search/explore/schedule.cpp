@@ -38,18 +38,6 @@ const DeviationText& text_of(Deviation deviation) {
   return texts[static_cast<std::size_t>(deviation)];
 }
 
-Choice parse_choice(const std::string& text) {
-  std::istringstream words(text);
-  std::uint32_t point = 0;
-  char colon = 0;
-  std::string name;
-  words >> point >> colon >> name;
-  const auto* const found = std::ranges::find(texts, name, &DeviationText::name);
-  require(colon == ':' && found != std::end(texts),
-          "--schedule: '" + text + "' is not a choice point and a deviation, such as 12:lost");
-  return {point, static_cast<Deviation>(found - texts)};
-}
-
 }  // namespace
 
 std::string to_string(Deviation deviation) {
@@ -91,10 +79,17 @@ Schedule parse_schedule(const std::string& text) {
   Schedule schedule;
   if (text == "regular") return schedule;
   for (const std::string& word : split(text, ',')) {
-    const Choice choice = parse_choice(word);
-    require(schedule.empty() || schedule.back().point < choice.point,
+    std::istringstream in(word);
+    std::uint32_t point = 0;
+    char colon = 0;
+    std::string name;
+    in >> point >> colon >> name;
+    const auto* const found = std::ranges::find(texts, name, &DeviationText::name);
+    require(colon == ':' && found != std::end(texts),
+            "--schedule: '" + word + "' is not a choice point and a deviation, such as 12:lost");
+    require(schedule.empty() || schedule.back().point < point,
             "--schedule: the choice points must be increasing");
-    schedule.push_back(choice);
+    schedule.push_back({point, static_cast<Deviation>(found - texts)});
   }
   return schedule;
 }

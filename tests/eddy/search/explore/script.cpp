@@ -47,29 +47,27 @@ void check_script(const TestOptions& options, const ClientScript& script) {
   for (const ScriptedOperation& operation : script) {
     const std::string& f = operation.invocation.f;
     const Json& value = operation.invocation.value;
-    require(examples.contains(f),
-            fmt::format("--script: {} has no operation '{}'", options.workload, f));
+    require(examples.contains(f), fmt::format("{} has no operation '{}'", options.workload, f));
     const Json& example = examples[f];
     bool fits =
         example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
     if (spec.has_integer_values && !example.is_null()) fits = is_int64(value);
     require(fits,
-            fmt::format("--script: {} needs {}", f,
+            fmt::format("{} needs {}", f,
                         example.is_null() ? "no value" : "a value like " + dump_json(example)));
   }
 }
 
-/// Returns which of the node's clients has its turn after the `earlier` operations.
-std::size_t default_client(const TestOptions& options, const ClientScript& earlier,
-                           std::size_t node) {
-  const auto nodes = static_cast<std::size_t>(options.node_count);
-  const auto clients = std::max(1, worker_count(options) / options.node_count);
-  const auto is_on_node = [&](const auto& operation) { return operation.worker % nodes == node; };
-  return static_cast<std::size_t>(std::ranges::count_if(earlier, is_on_node) % clients);
+/// Unless a script names a client, the clients of a node take turns.
+std::size_t default_client(const TestOptions& options, std::size_t turn) {
+  return turn % static_cast<std::size_t>(std::max(1, worker_count(options) / options.node_count));
 }
 
-ScriptedOperation parse_operation(const TestOptions& options, const ClientScript& earlier,
-                                  const std::string& text) {
+/// The number of operations so far, by node.
+using Turns = std::map<std::size_t, std::size_t>;
+
+ScriptedOperation parse_operation(const TestOptions& options, const std::string& text,
+                                  Turns& turns) {
   std::istringstream words(text);
   std::string target;  // "n0", or "n0/1" for its second client
   std::string value;
@@ -81,24 +79,25 @@ ScriptedOperation parse_operation(const TestOptions& options, const ClientScript
   const std::size_t slash = target.find('/');
   const auto node =
       static_cast<std::size_t>(std::ranges::find(nodes, target.substr(0, slash)) - nodes.begin());
-  std::size_t client = default_client(options, earlier, node);
+  std::size_t client = default_client(options, turns[node]++);
   std::istringstream number(target.substr(slash + 1));
   const bool is_client = slash == std::string::npos || (number >> client && number.eof());
   require(node < nodes.size() && is_client && !operation.invocation.f.empty(),
-          fmt::format("--script: '{}' is not a node and an operation", text));
+          fmt::format("'{}' is not a node and an operation", text));
   const auto workers = static_cast<std::size_t>(worker_count(options));
   operation.worker = node + client * nodes.size();
   require(client < workers && operation.worker < workers,
-          fmt::format("--script: {} has no client; use a higher --concurrency", target));
+          fmt::format("{} has no client; use a higher --concurrency", target));
 
   const std::optional<Json> json = try_parse(trim(value).empty() ? "null" : value);
-  require(json.has_value(), fmt::format("--script: the value in '{}' is not JSON", text));
+  require(json.has_value(), fmt::format("the value in '{}' is not JSON", text));
   operation.invocation.value = *json;
   return operation;
 }
 
 ClientScript parse_operations(const TestOptions& options, const std::string& text) {
   ClientScript script;
+  Turns turns;
   Time wait{0};
   for (const std::string& line : split(text, ';')) {
     if (trim(line).empty()) continue;
@@ -109,11 +108,11 @@ ClientScript parse_operations(const TestOptions& options, const std::string& tex
       wait += std::chrono::milliseconds(ms);
       continue;
     }
-    script.push_back(parse_operation(options, script, trim(line)));
+    script.push_back(parse_operation(options, trim(line), turns));
     script.back().wait = wait;
     wait = Time(0);
   }
-  require(!script.empty(), "--script: the script has no operations");
+  require(!script.empty(), "the script has no operations");
   if (!find_workload(options.workload).checker.is_custom) check_script(options, script);
   return script;
 }
@@ -136,13 +135,12 @@ ClientScript generate_script(const TestOptions& options, std::size_t count) {
   return script;
 }
 
-ClientScript example_script(const TestOptions& options) {
+ClientScript example_script(TestOptions options) {
   const std::size_t count = 50 + 10 * static_cast<std::size_t>(worker_count(options));
-  TestOptions first_seed = options;
-  first_seed.seed = 0;
+  options.seed = 0;
   ClientScript example;
   std::set<std::string> names;
-  for (const ScriptedOperation& operation : generate_script(first_seed, count))
+  for (const ScriptedOperation& operation : generate_script(options, count))
     if (names.insert(operation.invocation.f).second || example.size() < 2)
       example.push_back({example.size() == 1 ? operation.worker : 0, operation.invocation});
   return example;
@@ -152,7 +150,7 @@ ClientScript parse_script(const TestOptions& options, const std::string& text) {
   try {
     return parse_operations(options, text);
   } catch (const UsageError& error) {
-    throw UsageError(fmt::format("{}\nAn example for {}: --script {}", error.what(),
+    throw UsageError(fmt::format("--script: {}\nAn example for {}: --script {}", error.what(),
                                  workload_name(options),
                                  shell_quote(to_string(options, example_script(options)))));
   }
@@ -161,15 +159,14 @@ ClientScript parse_script(const TestOptions& options, const std::string& text) {
 std::string to_string(const TestOptions& options, const ClientScript& script) {
   const auto nodes = node_ids(options);
   Strings steps;
-  ClientScript earlier;
+  Turns turns;
   for (const auto& [worker, invocation, wait] : script) {
     if (wait > Time(0)) steps.push_back(fmt::format("wait {}", wait / 1ms));
     const std::size_t node = worker % nodes.size(), client = worker / nodes.size();
     std::string step = nodes[node];
-    if (client != default_client(options, earlier, node)) step += fmt::format("/{}", client);
+    if (client != default_client(options, turns[node]++)) step += fmt::format("/{}", client);
     step += ' ' + invocation.f;
     steps.push_back(invocation.value.is_null() ? step : step + ' ' + dump_json(invocation.value));
-    earlier.push_back({worker, invocation});
   }
   return join(steps, "; ");
 }
