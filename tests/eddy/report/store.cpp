@@ -84,11 +84,8 @@ void write_file(const fs::path& path, const std::string& text) {
   std::ofstream file(unfinished, std::ios::binary);
   file << text;
   file.close();
-  std::error_code error;
-  if (file)
-    fs::rename(unfinished, path, error);
-  else
-    error.assign(errno == 0 ? EIO : errno, std::generic_category());
+  std::error_code error(errno == 0 ? EIO : errno, std::generic_category());
+  if (file) fs::rename(unfinished, path, error);  // clears the error if it succeeds
   if (!error) return;
   std::error_code ignored;
   fs::remove(unfinished, ignored);

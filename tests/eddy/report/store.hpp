@@ -37,6 +37,10 @@ class Store {
 
 std::string read_file(const std::filesystem::path& path);
 
+inline std::string read_file_if_any(const std::filesystem::path& path) {
+  return std::filesystem::exists(path) ? read_file(path) : "";
+}
+
 /// Reads the results.json of a test's directory.
 Json read_results(const std::filesystem::path& directory);
 

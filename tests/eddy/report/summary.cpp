@@ -30,34 +30,15 @@ std::string verdict_lines(const Results& results) {
   return text;
 }
 
-std::string operations_line(const Results& results) {
+/// Returns the counts of the operations, then the `traffic` lines, and then the latencies.
+std::string metric_lines(const Results& results, const std::string& traffic) {
   const OperationStats all = sum_of(results.stats);
-  return fmt::format("operations  {} (ok {}, fail {}, info {})\n", all.count(), all.ok, all.fail,
-                     all.info);
-}
-
-std::string traffic_lines(const Trial& trial) {
-  const Traffic& traffic = trial.traffic;
-  std::string text;
-  if (const double target = trial.options.rate; target > 0)
-    text =
-        fmt::format("rate        {:.2f} of {:.2f} operations per second\n", trial.rate(), target);
-  text += fmt::format("messages    {} in all, {} between servers",
-                      traffic.client_messages + traffic.server_messages, traffic.server_messages);
-  if (traffic.operations > 0)
-    text += fmt::format(", {:.2f} per operation", traffic.messages_per_operation());
-  text += fmt::format("\nbytes       {} between servers", traffic.server_bytes);
-  if (traffic.operations > 0)
-    text += fmt::format(", {:.0f} per operation", traffic.bytes_per_operation());
-  return text + '\n';
-}
-
-std::string latency_lines(const Results& results) {
-  std::string text;
+  std::string text = fmt::format("operations  {} (ok {}, fail {}, info {})\n{}", all.count(),
+                                 all.ok, all.fail, all.info, traffic);
   for (const auto& [f, each] : results.stats)
     if (each.ok > 0)
       text += fmt::format("latency     {}: median {:.2f}, p99 {:.2f}, max {:.2f} ms\n", f,
-                          each.latency_ms(0.5), each.latency_ms(0.99), each.latency_ms(1));
+                          each.p50_ms, each.p99_ms, each.max_ms);
   return text + results.workload.summary;
 }
 
@@ -66,12 +47,20 @@ std::string latency_lines(const Results& results) {
 std::string format_summary(const Trial& trial) {
   const Results& results = trial.results;
   if (!results.passed()) return verdict_lines(results);  // the metrics are in the report
-  return verdict_lines(results) + operations_line(results) + traffic_lines(trial) +
-         latency_lines(results);
+  const Traffic& traffic = trial.traffic;
+  std::string lines;
+  if (const double rate = trial.options.rate; rate > 0)
+    lines = fmt::format("rate        {:.2f} of {:.2f} operations per second\n", trial.rate(), rate);
+  lines += fmt::format("messages    {} in all, {} between servers, {:.2f} per operation\n",
+                       traffic.client_messages + traffic.server_messages, traffic.server_messages,
+                       traffic.messages_per_operation());
+  lines += fmt::format("bytes       {} between servers, {:.0f} per operation\n",
+                       traffic.server_bytes, traffic.bytes_per_operation());
+  return verdict_lines(results) + metric_lines(results, lines);
 }
 
 std::string format_summary(const Results& results) {
-  return verdict_lines(results) + operations_line(results) + latency_lines(results);
+  return verdict_lines(results) + metric_lines(results, "");
 }
 
 }  // namespace eddy

@@ -316,7 +316,7 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
                 "{:net {:servers {:msgs-per-op 1.5}, :valid? true}, :workload {:valid? :unknown}, "
                 ":valid? false}");
   REQUIRE(is_maelstrom_run(directory.path));
-  const MaelstromRun run = read_maelstrom_run(directory.path);
+  const RecordedTrial run = read_maelstrom_run(directory.path);
   CHECK(run.results["valid"] == true);
   CHECK(run.results["options"]["workload"] == "broadcast");
   CHECK(run.results["options"]["node-count"] == 1);
