@@ -16,10 +16,8 @@
 namespace eddy {
 namespace {
 
-/// Returns the consistency models of the test that recorded the history, or Maelstrom's default if
-/// the history is not in a test's directory.
-Strings models_of_test(const std::filesystem::path& history) {
-  const std::filesystem::path directory = history.parent_path();
+/// Returns the consistency models of the test in the directory, or else Maelstrom's default.
+Strings models_of_test(const std::filesystem::path& directory) {
   if (!std::filesystem::exists(directory / "results.json")) return maelstrom_models(directory);
   return read_results(directory).at("options").at("consistency-models");
 }
@@ -45,12 +43,12 @@ History read_file_or_input(const std::string& path) {
 
 int check_command(const Arguments& args) {
   TestOptions test;
-  test.workload = "";  // it is required
+  test.workload = "";  // required
   std::string file = "-";
   bool as_json = false;
-  std::vector<Flag> table = test_flags(test, {"workload", "consistency-models", "strict"});
-  table.push_back({"json", "", &as_json, "print the checker's full result as JSON"});
-  const std::set<std::string> given = args.parse(table, &file);
+  const Flag json_flag = {"json", "", &as_json, "print the checker's full result as JSON"};
+  const auto given = args.parse(
+      {test_flags(test, {"workload", "consistency-models", "strict"}), {json_flag}}, &file);
   require(given.contains("workload"), "--workload is missing");
   file = find_history(file);
 
@@ -58,7 +56,7 @@ int check_command(const Arguments& args) {
   const std::string name = file == "-" ? "standard input" : file;
   try {
     if (!given.contains("consistency-models") && file != "-")
-      test.consistency_models = models_of_test(file);
+      test.consistency_models = models_of_test(std::filesystem::path(file).parent_path());
     const History history = read_file_or_input(file);
     require_workload(checker, history);
     const Results results = check_history(checker, history, {test.consistency_models}, test.strict);

@@ -112,7 +112,7 @@ int explore_command(const Arguments& args) {
       {"long-fault", "MS", &long_fault_ms, "duration of each fault", 1, 1e6},
       {"schedule", "SCHEDULE", &schedule, "run and show only this: 12:lost,31:killed, or regular"},
       store_flag(store)};
-  const auto given = args.parse(concat({shared, own}));
+  const auto given = args.parse({shared, own});
 
   require(given.contains("workload"), "--workload is missing");
   require(!given.contains("script") || !given.contains("operations"),

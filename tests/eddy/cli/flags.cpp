@@ -87,10 +87,8 @@ void parse(const Flag& flag, const std::string& text, T& value) {
 
 /// Finds the flag for a word such as --rate or -w.
 const Flag& flag_named(const std::string& word, const std::vector<Flag>& flags) {
-  for (const Flag& flag : flags) {
-    if (word == "--" + flag.name || (flag.letter != 0 && word == std::string{'-', flag.letter}))
-      return flag;
-  }
+  for (const Flag& flag : flags)
+    if (word == "--" + flag.name || word == std::string{'-', flag.letter}) return flag;
   throw UsageError("there is no option " + word + "; see --help");
 }
 

@@ -73,12 +73,6 @@ std::vector<Flag> test_flags(TestOptions& test, const Strings& names) {
   return options;
 }
 
-std::vector<Flag> concat(std::initializer_list<std::vector<Flag>> tables) {
-  std::vector<Flag> all;
-  for (const std::vector<Flag>& table : tables) all.insert(all.end(), table.begin(), table.end());
-  return all;
-}
-
 void finish_options(TestOptions& options, const std::set<std::string>& given) {
   validate(options);
   for (const std::string fault : {"loss", "duplicate"})
@@ -108,10 +102,7 @@ Json to_json(TestOptions options) {
   json["workload"] = workload_name(options);
   json["bin"] = program_path(options);
   json["concurrency"] = worker_count(options);
-  if (options.node_names.empty())
-    json.erase("nodes");
-  else
-    json["nodes"] = node_ids(options);
+  json["nodes"] = node_ids(options);
   return json;
 }
 

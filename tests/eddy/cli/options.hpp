@@ -17,8 +17,6 @@ std::vector<Flag> test_flags(TestOptions& test);
 /// Returns only the named flags.
 std::vector<Flag> test_flags(TestOptions& test, const Strings& names);
 
-std::vector<Flag> concat(std::initializer_list<std::vector<Flag>> tables);
-
 /// Validates the options, and handles those that were `given` but have no effect in this test:
 /// throws UsageError for eddy's own, and adds a note for Maelstrom's, whose command lines must keep
 /// working.

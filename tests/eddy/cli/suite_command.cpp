@@ -113,9 +113,9 @@ void prepare_part(const SuiteOptions& options, SuitePart& part) {
   const auto end = std::min(part.options.find(" -- "), part.options.size());
   // The node arguments in the built-in table are only for this project's solutions.
   if (options.table.empty() && !uses_our_solution(part)) part.options.resize(end);
-  if (options.quick && has_flag(part, "--nemesis"))
-    part.options.insert(end, " --nemesis-interval 1");
-  if (options.quick) part.options.insert(end, " --time-limit 5");  // the last value wins
+  if (!options.quick) return;
+  if (has_flag(part, "--nemesis")) part.options.insert(end, " --nemesis-interval 1");
+  part.options.insert(end, " --time-limit 5");  // the last value wins
 }
 
 std::vector<SuitePart> read_parts(const SuiteOptions& options) {
@@ -274,7 +274,7 @@ int suite_command(const Arguments& args) {
        "run the tests with Maelstrom, given its directory or script"},
       {"json", "", &options.json, "print the table as JSON"},
       store_flag(options.store)};
-  const auto given = args.parse(flags, &options.table);
+  const auto given = args.parse({flags}, &options.table);
   if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();
   for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
     require(path.empty() || path == solutions_directory() || fs::exists(path),

@@ -17,6 +17,10 @@
 namespace eddy {
 namespace {
 
+/// The faults that `eddy fuzz` uses by default. Nodes keep their memory in all of them.
+const Strings default_fuzz_faults = {"partition", "one-way", "stall", "loss", "duplicate",
+                                     "reorder",   "hold",    "slow",  "pause"};
+
 /// The flags that both commands have in addition to those of the test itself.
 std::vector<Flag> common_flags(SeedLimits& limits, SaveOptions& save) {
   return {{"jobs", "N", &limits.processes, "number of seeds to run in parallel", 1, 10'000},
@@ -87,7 +91,7 @@ Strings expand_faults(const Strings& given) {
   Strings faults = fault_names();
   std::erase_if(faults, [&](const std::string& fault) {
     return !contains(given, fault) &&
-           !(contains(given, "default") && contains(default_fuzz_faults(), fault));
+           !(contains(given, "default") && contains(default_fuzz_faults, fault));
   });
   return faults;
 }
@@ -126,8 +130,7 @@ int test_command(const Arguments& args) {
   for (const char* name :
        {"no-ssh", "logging-json", "leave-db-running", "strict-host-key-checking"})
     ignored.push_back({name, "", &is_set, ""});
-  const auto given =
-      args.parse(concat({test_flags(test), own, common_flags(limits, save), ignored}));
+  const auto given = args.parse({test_flags(test), own, common_flags(limits, save), ignored});
 
   if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000;
   if (!nodes_file.empty()) read_node_names(nodes_file, test.node_names);
@@ -174,14 +177,14 @@ int fuzz_command(const Arguments& args) {
       "models that transactions must satisfy (default: what the node declares, or else "
       "read-committed for txn-rw-register and strict-serializable for txn-list-append)";
   const std::string nemesis_help = "faults that the node should survive. `default` means " +
-                                   join(default_fuzz_faults(), ", ") + ". Values";
+                                   join(default_fuzz_faults, ", ") + ". Values";
   const std::vector<Flag> own = {
       with_choices({"nemesis", "FAULT,...", &test.faults, nemesis_help}, faults),
       {"time", "SECONDS", &limits.time_s, "time to search; --seeds disables the default", 0.001},
       {"seeds", "N", &limits.seeds, "stop after this many tests", 1},
       {"seed", "N", &test.seed, "seed of the first test (default: random)", 0, 0x1p63},
       {"node-count", "N", &tests.node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
-  const auto given = args.parse(concat({shared, own, common_flags(limits, save)}));
+  const auto given = args.parse({shared, own, common_flags(limits, save)});
 
   require(given.contains("workload"), "--workload is missing");
   if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000'000;

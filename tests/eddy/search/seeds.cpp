@@ -133,10 +133,6 @@ SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
   return results;
 }
 
-Strings default_fuzz_faults() {
-  return {"partition", "one-way", "stall", "loss", "duplicate", "reorder", "hold", "slow", "pause"};
-}
-
 TestOptions SeedTests::at(std::uint64_t seed) const {
   TestOptions test = base;
   test.seed = seed;

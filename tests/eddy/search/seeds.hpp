@@ -51,7 +51,4 @@ SeedResults search_seeds(
     const SeedTests& tests, const SeedLimits& limits,
     const OnProgress& on_progress = [](const std::string&) {});
 
-/// The faults that `eddy fuzz` uses by default. Nodes keep their memory in all of them.
-Strings default_fuzz_faults();
-
 }  // namespace eddy
