@@ -45,19 +45,19 @@ class Pool {
 
   void run(const std::function<void()>& on_wait) {
     for (std::uint64_t first = 0; first < step_; ++first) start(first);
+    bool has_forwarded_interrupt = false;  // a second signal would prevent the cleanup
     while (!processes_.empty()) {
       std::vector<pollfd> fds;
       for (const Process& process : processes_) fds.push_back({process.results_fd, POLLIN, 0});
       on_wait();
       const bool has_results = poll(fds.data(), fds.size(), 1000) > 0;
-      if (is_interrupted() && !interrupted_) {
-        interrupted_ = true;
+      if (is_interrupted() && !has_forwarded_interrupt) {
+        has_forwarded_interrupt = true;
         for (const Process& process : processes_) process.child->send_signal(SIGTERM);
       }
       for (std::size_t i = fds.size(); has_results && i-- > 0;)
         if (fds[i].revents != 0 && !read_results(i)) return;
     }
-    if (interrupted_ && result_count_ < count_) throw Interrupted();
   }
 
  private:
@@ -108,7 +108,6 @@ class Pool {
       if (line["cannot_print"] == true) std::cout.setstate(std::ios::badbit);
       if (line.contains("usage_error")) throw UsageError(line.value("usage_error", ""));
       if (line.contains("system_error")) throw std::runtime_error(line.value("system_error", ""));
-      ++result_count_;
       if (!on_result_(process.next, {line["value"], line.value("error", "")})) return false;
       process.next += step_;
     }
@@ -121,10 +120,10 @@ class Pool {
     processes_.erase(processes_.begin() + static_cast<std::ptrdiff_t>(i));
     close(process.results_fd);
     const int status = process.child->terminate(cleanup_period);
-    if (WIFEXITED(status) && WEXITSTATUS(status) == interrupted_status) interrupted_ = true;
-    if (interrupted_ || process.next >= count_) return true;
+    if (process.next >= count_) return true;
+    if (is_interrupted() || (WIFEXITED(status) && WEXITSTATUS(status) == interrupted_status))
+      throw Interrupted();
     start(process.next + step_);
-    ++result_count_;
     return on_result_(process.next, {nullptr, describe_exit(status)});
   }
 
@@ -133,8 +132,6 @@ class Pool {
   const Job& job_;
   const OnResult& on_result_;
   std::vector<Process> processes_;
-  std::uint64_t result_count_ = 0;
-  bool interrupted_ = false;
 };
 
 }  // namespace
