@@ -11,6 +11,7 @@
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/report.hpp"
+#include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/summary.hpp"
 
 namespace eddy {

@@ -10,6 +10,7 @@
 #include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
+#include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/report/timeline.hpp"
 #include "tests/eddy/search/process_pool.hpp"
@@ -52,9 +53,13 @@ class SavedTrial {
       run_trial(test_, hooks, trial_);
     } catch (const std::exception& error) {
       trial_.results = results_of_error(test_, error.what());
+      progress.clear();
       save(log);
+      if (!store_.has_failed())
+        std::cout << "the partial results are in " << directory_.string() << std::endl;
       throw;
     }
+    progress.clear();
     add_causes(log, trial_);
     save(log);
   }
@@ -75,18 +80,21 @@ class SavedTrial {
       show_details();
     // In an exploration, a schedule in which a node crashes counts like any other that fails.
     const bool has_error = !trial_.results.error.empty() && !options_.driver;
-    return print_failures(store_) || has_error ? exit_failure
-                                               : exit_status_of(trial_.results.verdict);
+    return store_.has_failed() || has_error ? exit_failure : exit_status_of(trial_.results.verdict);
   }
 
  private:
+  void write(const std::string& name, const std::string& text) {
+    store_.attempt([&] { write_file(directory_ / name, text); });
+  }
+
   void save(const MessageLog& log) {
-    store_.write(directory_ / "history.jsonl", to_jsonl(trial_.history));
+    write("history.jsonl", to_jsonl(trial_.history));
     store_.attempt([&] { write_messages(directory_, log, trial_.began); });
     write_results();
     if (trial_.results.passed()) return;
     const Timeline timeline = build_timeline(trial_, log);
-    store_.write(directory_ / "timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
+    write("timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
     excerpt_ = timeline.excerpt;
   }
 
@@ -100,7 +108,7 @@ class SavedTrial {
       json["rate"] = {{"target", test_.rate}, {"achieved", trial_.rate()}};
       json["was-busy"] = trial_.was_busy();
     }
-    store_.write(directory_ / "results.json", dump_json(json, 2) + '\n');
+    write("results.json", dump_json(json, 2) + '\n');
   }
 
   /// Prints the excerpt of the timeline and the command, and writes report.html.
@@ -115,13 +123,9 @@ class SavedTrial {
   /// seeds and operations. Returns whether the smallest test was shown.
   bool try_shrinking() {
     try {
-      const JobResult job = run_job([&] {
-        const bool is_shown = show_smallest();
-        return Json::array({is_shown, store_.failures()});
-      });
-      if (!job.error.empty()) throw std::runtime_error(job.error);
-      store_.failures() = job.value[1].get<Strings>();
-      return job.value[0];
+      const JobResult job = run_job([&] { return show_smallest(); });
+      if (job.error.empty()) return job.value;
+      throw std::runtime_error(job.error);
     } catch (const Interrupted&) {
       clear_interrupt();
     } catch (const std::exception& error) {
@@ -167,13 +171,7 @@ int run_and_show(const TestOptions& test, const SaveOptions& options) {
   Store store(options.store, workload_name(test));
   SavedTrial saved(test, options, store, store.directory());
   const auto run = [&] {
-    try {
-      saved.run();
-    } catch (const Interrupted&) {
-      if (!print_failures(store))
-        std::cout << "the partial results are in " << store.directory().string() << std::endl;
-      throw;
-    }
+    saved.run();
     return saved.show();
   };
   if (!test.simulate) return run();

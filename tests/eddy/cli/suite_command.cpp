@@ -18,6 +18,7 @@
 #include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
+#include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/table.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
@@ -236,7 +237,7 @@ int run_suite(const SuiteOptions& options) {
   using enum SuitePart::Status;
   std::vector<SuitePart> parts = read_parts(options);
   Store store(options.store, "suite");
-  if (print_failures(store)) return exit_failure;
+  if (store.has_failed()) return exit_failure;
   catch_interrupts();
   run_parts(parts, options, fs::canonical(store.directory()));
 

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <ctime>
 #include <fstream>
+#include <iostream>
 #include <stdexcept>
 #include <system_error>
 
@@ -50,15 +51,12 @@ bool Store::attempt(const std::function<void()>& write) {
     return true;
   } catch (const fs::filesystem_error& error) {
     const fs::path& path = error.path2().empty() ? error.path1() : error.path2();
-    failures_.push_back(fmt::format("cannot write {}: {}", path.string(), error.code().message()));
+    std::cerr << "eddy: cannot write " << path.string() << ": " << error.code().message() << '\n';
   } catch (const std::runtime_error& error) {
-    failures_.push_back(error.what());
+    std::cerr << "eddy: " << error.what() << '\n';
   }
+  has_failed_ = true;
   return false;
-}
-
-bool Store::write(const fs::path& file, const std::string& text) {
-  return attempt([&] { write_file(file, text); });
 }
 
 std::string read_file(const fs::path& path) {

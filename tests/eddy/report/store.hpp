@@ -11,7 +11,7 @@
 namespace eddy {
 
 /// The directory of one trial: <root>/<workload>/<time>/. The symbolic link <root>/latest points to
-/// it. Write errors are collected rather than thrown, so that the trial still reaches its verdict.
+/// it. Write errors are printed rather than thrown, so that the trial still reaches its verdict.
 class Store {
  public:
   /// Creates the directory.
@@ -22,15 +22,12 @@ class Store {
   /// Calls `write`, which writes a file in the directory and may throw std::runtime_error. Returns
   /// whether it succeeded.
   bool attempt(const std::function<void()>& write);
-  bool write(const std::filesystem::path& file, const std::string& text);
-
-  /// One message for each file that could not be written.
-  Strings& failures() { return failures_; }
+  bool has_failed() const { return has_failed_; }
 
  private:
   std::filesystem::path directory_;
   bool is_usable_ = true;  ///< false if the directory could not be created
-  Strings failures_;
+  bool has_failed_ = false;
 };
 
 // These functions throw std::runtime_error with the name of the file and the reason.

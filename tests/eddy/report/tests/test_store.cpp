@@ -23,7 +23,7 @@ TEST_CASE("a store has a directory for each test, and a link to the latest") {
   const StoreDirectory directory;
   for (int i = 0; i < 2; ++i) {
     Store store(directory.path, "echo");
-    store.write(store.directory() / "run", std::to_string(i));
+    write_file(store.directory() / "run", std::to_string(i));
   }
   const fs::path latest = directory.path / "latest";
   CHECK(read_file(latest / "run") == "1");
@@ -45,13 +45,13 @@ TEST_CASE("a file that cannot be written leaves nothing behind") {
 TEST_CASE("a store reports the files that it cannot write, and goes on") {
   const StoreDirectory directory;
   Store store(directory.path / "store", "echo");
-  CHECK(!store.write(store.directory() / "none/history.jsonl", ""));
-  CHECK(store.write(store.directory() / "history.jsonl", ""));
-  REQUIRE(store.failures().size() == 1);
-  CHECK(contains(store.failures()[0], "history.jsonl: No such file or directory"));
+  CHECK(!store.has_failed());
+  CHECK(!store.attempt([&] { write_file(store.directory() / "none/history.jsonl", ""); }));
+  CHECK(store.attempt([&] { write_file(store.directory() / "history.jsonl", ""); }));
+  CHECK(store.has_failed());
 
   std::ofstream(directory.path / "file") << "no directory";
   Store impossible(directory.path / "file", "echo");
-  CHECK(contains(impossible.failures().at(0), "Not a directory"));
+  CHECK(impossible.has_failed());
   CHECK(!impossible.attempt([] {}));
 }
