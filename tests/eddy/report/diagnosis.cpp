@@ -209,14 +209,15 @@ Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation&
   return cause;
 }
 
-/// Whether a test may have failed because nodes share nothing.
-bool nodes_share_nothing(const Trial& trial) {
-  const TestOptions& options = trial.options;
-  const Results& results = trial.results;
-  if (!results.stores_data || options.node_count == 1 || results.explanations.empty()) return false;
-  const Explanation& first = results.explanations.front();
-  return trial.traffic.server_messages == 0 && first.source == workload_check &&
-         first.kind != finding_kind::mismatched_reply;
+/// If the nodes never communicated although the workload needs it, lists that as the first cause.
+void add_isolation(const Strings& nodes, const Traffic& traffic, Results& results) {
+  std::vector<Explanation>& all = results.explanations;
+  if (!results.stores_data || nodes.size() == 1 || traffic.server_messages > 0) return;
+  if (all.empty() || all[0].source != workload_check) return;
+  if (all[0].kind == finding_kind::mismatched_reply) return;
+  const char* text =
+      "nodes sent nothing to each other or to services, so each has only its own data.";
+  all.insert(all.begin(), {{"alone", text, {}, nodes}, causes_source});
 }
 
 /// Reports operations that timed out although no fault was active: as an explanation, or as a note
@@ -291,11 +292,7 @@ void add_causes(const MessageLog& log, Trial& trial) {
   if (!trial.results.error.empty()) return add_last_message(log, trial.results);
   std::vector<Explanation>& explanations = trial.results.explanations;
   const Strings all_nodes = node_ids(trial.options);
-  if (nodes_share_nothing(trial)) {
-    const char* const text =
-        "nodes sent nothing to each other or to services, so each has only its own data.";
-    explanations.insert(explanations.begin(), {{"alone", text, {}, all_nodes}, causes_source});
-  }
+  add_isolation(all_nodes, trial.traffic, trial.results);
   add_timeouts(log, trial);
 
   // The other causes need every message, and the log has none from a silenced node.
@@ -313,8 +310,9 @@ void add_causes(const MessageLog& log, Trial& trial) {
       cause = explain_lost_value(log, trial, value, explanation.nodes);
       if (cause.text.empty()) cause = explain_lost_value(log, trial, value, all_nodes);
     } else if (symptom == Symptom::skipped_message) {
-      cause = explain_skip(log, trial, explanation);
-      explanation.text += std::exchange(cause.text, "");  // context, not necessarily the cause
+      const Cause context = explain_skip(log, trial, explanation);  // not necessarily the cause
+      explanation.text += context.text;
+      cause.message = context.message;
     }
     explanation.cause = cause.text;
     if (cause.message)

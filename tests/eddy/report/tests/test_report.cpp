@@ -331,7 +331,7 @@ TEST_CASE("a test of the real Maelstrom may have an empty history") {
   const RunDirectory directory;
   directory.add("history.edn", "");
   directory.add("jepsen.log", "{:workload :echo}");
-  CHECK(read_maelstrom_run(directory.path).results["options"]["concurrency"] == 0);
+  CHECK(read_maelstrom_run(directory.path).results["options"]["workload"] == "echo");
 }
 
 TEST_CASE("text from a node cannot add tags to a table's page") {
