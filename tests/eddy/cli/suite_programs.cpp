@@ -18,25 +18,16 @@ struct ChallengeNames {
   std::string number;
   std::string workload;
   Strings words;
-  std::vector<std::pair<std::string, std::string>> parts = {};  ///< words that stand for letters
+  Strings parts = {};  ///< the word for part a, b, ...
 };
 
 const std::vector<ChallengeNames> challenge_names = {
     {"1", "echo", {"echo"}},
     {"2", "unique-ids", {"unique", "uid", "uuid", "guid", "id-", "ids-"}},
-    {"3",
-     "broadcast",
-     {"broadcast"},
-     {{"efficient", "de"}, {"fault", "c"}, {"multi", "b"}, {"single", "a"}}},
+    {"3", "broadcast", {"broadcast"}, {"single", "multi", "fault", "efficient", "efficient"}},
     {"4", "g-counter", {"counter", "gcounter", "grow"}},
-    {"5",
-     "kafka",
-     {"kafka", "log-", "logs-"},
-     {{"efficient", "c"}, {"multi", "b"}, {"single", "a"}}},
-    {"6",
-     "txn-rw-register",
-     {"txn", "transaction", "totally"},
-     {{"committed", "c"}, {"uncommitted", "b"}, {"single", "a"}}}};
+    {"5", "kafka", {"kafka", "log-", "logs-"}, {"single", "multi", "efficient"}},
+    {"6", "txn-rw-register", {"txn", "transaction", "totally"}, {"single", "uncommit", "commit"}}};
 
 /// Puts dashes around the words and numbers of a name: "03c_faultTolerant" is
 /// "-3-c-fault-tolerant-".
@@ -69,12 +60,13 @@ const ChallengeNames* find_challenge(const std::string& name) {
 
 /// Returns the letters of the parts that a normalized name mentions: "de" for "-3-d-3-e-".
 std::string part_letters(const std::string& name, const ChallengeNames& challenge) {
-  std::string letters;
-  for (char letter = 'a'; letter <= 'e'; ++letter)
-    if (contains(name, '-' + challenge.number + '-' + letter + '-')) letters += letter;
-  for (const auto& [word, its_letters] : challenge.parts)
-    if (letters.empty() && contains(name, '-' + word)) letters = its_letters;
-  return letters;
+  std::string by_number, by_word;
+  for (std::size_t i = 0; i < challenge.parts.size(); ++i) {
+    const char letter = static_cast<char>('a' + i);
+    if (contains(name, '-' + challenge.number + '-' + letter + '-')) by_number += letter;
+    if (contains(name, '-' + challenge.parts[i])) by_word += letter;
+  }
+  return by_number.empty() ? by_word : by_number;
 }
 
 /// Returns how well a normalized name fits a part, from 0 for the best, or nothing if it does not.
