@@ -90,7 +90,7 @@ class SavedTrial {
 
   void save(const MessageLog& log) {
     write("history.jsonl", to_jsonl(trial_.history));
-    store_.attempt([&] { write_messages(directory_, log, trial_.began); });
+    write("messages.jsonl.gz", gzip(log.to_jsonl(trial_.began)));
     write_results();
     if (trial_.results.passed()) return;
     const Timeline timeline = build_timeline(trial_, log);

@@ -222,14 +222,9 @@ void add_isolation(const Strings& nodes, const Traffic& traffic, Results& result
 
 /// Reports operations that timed out although no fault was active: as an explanation, or as a note
 /// if the test passed.
-void add_timeouts(const MessageLog& log, Trial& trial) {
+void add_timeouts(Trial& trial) {
+  if (trial.was_explored) return;  // a schedule loses and delays messages without a fault
   const std::vector<FaultSpan> faults = fault_spans(trial.history);
-  const auto was_dropped = [](const LoggedMessage& message) {
-    return message.traffic == Traffic::Kind::server && !message.lost.empty();
-  };
-  // An explored schedule can drop messages without a fault in the history.
-  if (faults.empty() && std::ranges::any_of(log.messages(), was_dropped)) return;
-
   std::map<std::string, std::size_t> totals;  // by operation type
   std::vector<const Op*> timeouts;            // invocations, all of the same type
   std::set<std::string> nodes;
@@ -293,7 +288,7 @@ void add_causes(const MessageLog& log, Trial& trial) {
   std::vector<Explanation>& explanations = trial.results.explanations;
   const Strings all_nodes = node_ids(trial.options);
   add_isolation(all_nodes, trial.traffic, trial.results);
-  add_timeouts(log, trial);
+  add_timeouts(trial);
 
   // The other causes need every message, and the log has none from a silenced node.
   const auto is_silenced = [](const Explanation& each) {

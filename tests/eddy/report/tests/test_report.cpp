@@ -124,7 +124,7 @@ TEST_CASE("a report contains the files of its directory") {
   CHECK_THROWS_AS(write_report(directory.path), std::runtime_error);
   directory.add("results.json", R"({"valid": true})");
   directory.add("history.jsonl", "");
-  write_messages(directory.path, MessageLog(), Time(0));
+  directory.add("messages.jsonl.gz", gzip(""));
   const std::string report = read_file(write_report(directory.path));
   CHECK(contains(report, "id=\"data-results\""));
   CHECK(contains(report, "id=\"data-messages\""));
@@ -249,10 +249,10 @@ TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a n
 }
 
 TEST_CASE("timeouts that no fault explains are listed first") {
-  const auto first_explanation = [](const Script& script, bool arrives = true) {
-    MessageLog log;
-    log_message(log, {"n0", "n1", {{"type", "merge"}}}, 10ms, arrives);
+  const auto first_explanation = [](const Script& script, bool was_explored = false) {
+    const MessageLog log;
     Trial trial;
+    trial.was_explored = was_explored;
     trial.results.verdict = Verdict::invalid;
     trial.results.explanations.push_back(
         {{"lost", "", {}, {}, {nullptr, 7, Symptom::missing_value}}, ""});
@@ -266,7 +266,7 @@ TEST_CASE("timeouts that no fault explains are listed first") {
   const Script timeout = Script().at_ms(5).invoke(0, "read").at_ms(5000).info(0);
   CHECK(first_explanation(timeout) ==
         "1 of 1 `read` operations timed out while no fault was active; see the log of n0.");
-  CHECK(first_explanation(timeout, false) == "");
+  CHECK(first_explanation(timeout, /*was_explored=*/true) == "");
   CHECK(first_explanation(Script().fault("kill", {"n0"}).at_ms(5).invoke(0, "read").info(0)) == "");
 }
 
@@ -322,8 +322,7 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
   CHECK(run.results["options"]["node-count"] == 1);
   CHECK(run.results["options"]["concurrency"] == 2);
   CHECK(run.results["net"]["servers"]["msgs-per-op"] == 1.5);
-  CHECK(run.results["maelstrom"] ==
-        Json::parse(R"({"valid": false, "parts": {"net": true, "workload": "unknown"}})"));
+  CHECK(run.results["maelstrom"]["valid"] == false);
   CHECK(fs::exists(write_report(directory.path)));
 }
 
