@@ -70,16 +70,15 @@ void conclude(const SeedTests& tests, SeedResults& results) {
         "--nemesis {} did nothing in any seed that passed: no node or message was affected",
         join(idle, ", ")));
 
-  if (!is_conclusive(tests.kind, results.passed, results.inconclusive.size()))
-    results.verdict = Verdict::unknown;
-  if (is_sweep && results.verdict == Verdict::unknown && results.failed.empty() &&
-      !results.interrupted) {
+  const bool is_enough = is_conclusive(tests.kind, results.passed, results.inconclusive.size());
+  if (is_sweep && !is_enough && results.failed.empty() && !results.interrupted) {
     for (const std::uint64_t seed : results.inconclusive)
       results.failed[seed] =
           "inconclusive: too few operations succeeded in more than 5% of the seeds. Use more "
           "clients (--concurrency 20n), shorter faults (--nemesis-interval), or a longer test.";
     results.inconclusive.clear();
   }
+  if (!is_enough) results.verdict = Verdict::unknown;
   if (!results.failed.empty()) results.verdict = Verdict::invalid;
 }
 

@@ -105,11 +105,9 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
     found.interrupted = true;
   }
   const std::uint64_t passed = found.schedules - found.inconclusive;
-  if (found.failure)
-    found.verdict = Verdict::invalid;
-  else if (found.levels[0].inconclusive > 0 ||
-           !is_conclusive(SearchKind::exploration, passed, found.inconclusive))
-    found.verdict = Verdict::unknown;
+  const bool is_enough = is_conclusive(SearchKind::exploration, passed, found.inconclusive);
+  if (!is_enough || found.levels[0].inconclusive > 0) found.verdict = Verdict::unknown;
+  if (found.failure) found.verdict = Verdict::invalid;
   return found;
 }
 

@@ -330,7 +330,7 @@ class ScheduleDriver : public TrialDriver {
   }
 
   void end_later(const std::string& fault, std::function<void()> end) {
-    const std::uint64_t number = ++last_fault_;
+    const std::uint32_t number = next_choice_point_;
     const Time when = context_->loop.now() + test_.long_fault;
     faults_[number] = {fault, when, std::move(end)};
     context_->loop.at(when, [this, number] {
@@ -420,8 +420,7 @@ class ScheduleDriver : public TrialDriver {
   std::vector<Held> held_;
   std::set<std::string> timer_first_;  ///< nodes whose messages wait for their next timer
   std::map<std::string, const FaultKind*> stopped_;  ///< the nodes that are paused or dead
-  std::map<std::uint64_t, ActiveFault> faults_;
-  std::uint64_t last_fault_ = 0;
+  std::map<std::uint32_t, ActiveFault> faults_;      ///< by the choice point after their beginning
 
   std::size_t begun_ = 0;  ///< operations started so far
   std::size_t ended_ = 0;
