@@ -43,11 +43,10 @@ std::string pluralize(std::uint64_t number, const std::string& noun) {
 /// Returns the last line about an exploration.
 std::string format_conclusion(const Exploration& found) {
   const std::string all = pluralize(found.schedules, "schedule");
-  if (found.failure)
+  if (const auto& failure = found.failure)
     return fmt::format("fails       a schedule with {}, after {}: {}\nagain       {}",
-                       pluralize(found.failure->schedule.size(), "deviation"), all,
-                       found.failure->anomalies,
-                       schedule_command(found.failure->test, found.failure->schedule));
+                       pluralize(failure->schedule.size(), "deviation"), all, failure->anomalies,
+                       schedule_command(failure->test, failure->schedule));
   if (found.interrupted) return "interrupted " + all + " pass so far";
   if (found.levels[0].inconclusive > 0)
     return "unknown     some type of operation never succeeded, even in the regular schedule";

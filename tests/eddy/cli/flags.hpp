@@ -27,8 +27,7 @@ struct Flag {
   std::string help;
   double min = 0;  ///< of a number; for text or a list, 1 forbids an empty value
   double max = 1e9;
-  /// The allowed values; if empty, any value is allowed. For an enum, they name its values in
-  /// order.
+  /// If not empty, the only allowed values. For an enum, the names of its values in order.
   Strings choices = {};
   char letter = 0;  ///< 'w' for -w
   /// If set, converts each word of the value. May throw UsageError.

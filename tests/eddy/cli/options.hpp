@@ -17,9 +17,8 @@ std::vector<Flag> test_flags(TestOptions& test);
 /// Returns only the named flags.
 std::vector<Flag> test_flags(TestOptions& test, const Strings& names);
 
-/// Validates the options, and handles those that were `given` but have no effect in this test:
-/// throws UsageError for eddy's own, and adds a note for Maelstrom's, whose command lines must keep
-/// working.
+/// Validates the options. One that was `given` but has no effect is a UsageError if it is eddy's
+/// own, and gets a note if it is Maelstrom's, whose command lines must keep working.
 void finish_options(TestOptions& options, const std::set<std::string>& given);
 
 Json to_json(TestOptions options);

@@ -16,9 +16,8 @@ struct SaveOptions {
   std::shared_ptr<TrialDriver> driver = nullptr;  ///< for an explored schedule
 };
 
-/// Runs the test, saves it in a new directory of the store, and shows it. If it fails and can be
-/// shrunk, shows the smallest failing test, which is saved in the subdirectory `smallest`. Returns
-/// the exit status.
+/// Runs the test, saves it in a new directory of the store, shows it, and returns the exit status.
+/// If it fails and can be shrunk, also saves and shows the smallest failing test, in `smallest/`.
 int run_and_show(const TestOptions& test, const SaveOptions& options);
 
 }  // namespace eddy

@@ -54,8 +54,7 @@ bool uses_our_solution(const SuitePart& part) {
   return part.program.parent_path() == solutions_directory();
 }
 
-/// Returns the names that select a part, the most specific first: 6b-partition, 6b, 6, the
-/// workload.
+/// Returns the names that select a part, from the most specific: 6b-partition, 6b, 6, its workload.
 Strings names_of(const SuitePart& part) {
   const std::string& name = part.name;
   return {name, name.substr(0, name.find('-')),
@@ -223,8 +222,10 @@ void run_parts(std::vector<SuitePart>& parts, const SuiteOptions& options,
     if (part.program.empty() && !has_flag(part, "--bin")) {
       part.why = fmt::format("found no program; name one with --program {}=FILE", part.name);
       if (!options.json) std::cout << format_row(part);
+    } else if (must_run_alone(part, options)) {
+      alone.push_back(&part);
     } else {
-      (must_run_alone(part, options) ? alone : together).push_back(&part);
+      together.push_back(&part);
     }
   }
   run_together(together, options, directory);
@@ -243,9 +244,8 @@ int run_suite(const SuiteOptions& options) {
 
   const std::string name =
       options.table.empty() ? "Gossip Glomers" : fs::path(options.table).stem().string();
-  const std::string title =
-      fmt::format("{}: {} of {} parts pass", name,
-                  std::ranges::count(parts, valid, &SuitePart::status), parts.size());
+  const auto passed = std::ranges::count(parts, valid, &SuitePart::status);
+  const std::string title = fmt::format("{}: {} of {} parts pass", name, passed, parts.size());
   std::string subtitle = build_text();
   if (options.simulate) subtitle += ", virtual time";
   if (!options.maelstrom.empty()) subtitle += ", run by the real Maelstrom";

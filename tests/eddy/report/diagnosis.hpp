@@ -7,10 +7,8 @@
 
 namespace eddy {
 
-/// Adds to a trial's results why a value was lost, that seq-kv returned a stale value, where a
-/// message was when a poll skipped it, that the nodes never communicated, which operations timed
-/// out without a fault, or which message a node received last before it died. Never changes the
-/// verdict.
+/// Adds what the messages show to the trial's explanations, notes or error: why a value was lost,
+/// for example, or which message a node received last before it died. Never changes the verdict.
 void add_causes(const MessageLog& log, Trial& trial);
 
 }  // namespace eddy

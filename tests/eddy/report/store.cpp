@@ -20,10 +20,10 @@ namespace fs = std::filesystem;
 std::string time_stamp() {
   const auto now = std::chrono::system_clock::now();
   const std::time_t seconds = std::chrono::system_clock::to_time_t(now);
-  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch());
   char stamp[32];
   std::strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%S", std::localtime(&seconds));
-  return fmt::format("{}.{:03}", stamp, ms.count() % 1000);
+  return fmt::format("{}.{:03}", stamp,
+                     now.time_since_epoch() / std::chrono::milliseconds(1) % 1000);
 }
 
 }  // namespace

@@ -12,8 +12,7 @@
 namespace eddy {
 
 struct Metric {
-  /// `msgs/op`, `bytes/op`, `median-ms` or `max-ms` (stable latency), `lag-s`, or a latency such as
-  /// `send-p99-ms`.
+  /// `msgs/op`, `bytes/op`, `median-ms`, `max-ms`, `lag-s`, or a latency such as `send-p99-ms`.
   std::string name;
   std::optional<double> limit = {};  ///< exclusive
   std::optional<double> value = {};
