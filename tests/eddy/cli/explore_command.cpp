@@ -40,7 +40,7 @@ std::string pluralize(std::uint64_t number, const std::string& noun) {
   return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
 
-/// Returns the last line about an exploration.
+/// Returns what is printed last about an exploration.
 std::string format_conclusion(const Exploration& found) {
   const std::string all = pluralize(found.schedules, "schedule");
   if (const auto& failure = found.failure)

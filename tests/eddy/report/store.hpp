@@ -19,8 +19,7 @@ class Store {
 
   const std::filesystem::path& directory() const { return directory_; }
 
-  /// Calls `write`, which writes a file in the directory and may throw std::runtime_error. Returns
-  /// whether it succeeded.
+  /// Calls `write`, and returns whether it succeeded, that is, threw no std::runtime_error.
   bool attempt(const std::function<void()>& write);
   bool has_failed() const { return has_failed_; }
 

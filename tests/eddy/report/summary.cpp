@@ -38,7 +38,7 @@ std::string metric_lines(const Results& results, const std::string& traffic) {
   for (const auto& [f, each] : results.stats)
     if (each.ok > 0)
       text += fmt::format("latency     {}: median {:.2f}, p99 {:.2f}, max {:.2f} ms\n", f,
-                          each.p50_ms, each.p99_ms, each.max_ms);
+                          each.latency_ms(0.5), each.latency_ms(0.99), each.latency_ms(1));
   return text + results.workload.summary;
 }
 

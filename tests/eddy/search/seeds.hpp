@@ -40,6 +40,7 @@ struct SeedResults : Conclusion {
   double load_s = 0;  ///< in virtual time
   std::uint64_t operations = 0;
   std::map<std::string, std::uint64_t> faults;  ///< how often each fault took effect
+
   /// For each kind of anomaly that only --strict reports, a note about one passing seed.
   std::map<std::string, std::string> strict_only;
 };

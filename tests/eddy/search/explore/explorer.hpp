@@ -28,7 +28,7 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
 struct ExploreOptions {
   std::uint64_t deviations = 2;           ///< the maximum per schedule
   std::uint64_t max_events = UINT64_MAX;  ///< the exploration stops soon after this many
-  unsigned processes = 1;
+  std::uint64_t processes = 1;
   OnProgress on_progress = [](const std::string&) {};
 };
 
@@ -59,9 +59,8 @@ struct Exploration : Conclusion {
   std::uint64_t events = 0;
 };
 
-/// Runs all schedules without deviations, then with one, and so on, until one fails. Of schedules
-/// that reach the same state, only the first is run to its end. The result does not depend on the
-/// number of processes.
+/// Runs all schedules without deviations, then with one, and so on, until one fails. Of those that
+/// reach the same state, only the first runs to its end. The number of processes does not matter.
 Exploration explore(const ExploredTest& test, const ExploreOptions& options);
 
 /// Removes operations while the test still fails in the same way with at most as many deviations.
