@@ -15,8 +15,7 @@
 namespace eddy {
 namespace {
 
-/// The defaults of `eddy explore`.
-TestOptions default_options() {
+TestOptions explore_defaults() {
   TestOptions options;
   options.simulate = true;
   options.rate = 0;
@@ -26,7 +25,7 @@ TestOptions default_options() {
 
 /// Returns the command line that reproduces this schedule.
 std::string schedule_command(const ExploredTest& test, const Schedule& schedule) {
-  TestOptions defaults = default_options();
+  TestOptions defaults = explore_defaults();
   defaults.time_limit_s = test.options.time_limit_s;  // this is the window
   return command_line(
       test.options, "explore", defaults,
@@ -91,7 +90,7 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
 }  // namespace
 
 int explore_command(const Arguments& args) {
-  TestOptions options = default_options();
+  TestOptions options = explore_defaults();
   options.workload = "";  // required
   ExploreOptions limits = {.processes = processor_count()};
   double window_ms = 5000, long_fault_ms = 1000;
