@@ -40,10 +40,7 @@ void Raft::receive(ServerId from, const RaftMessage& message, Time now) {
       [&](const auto& any) {
         // "If a request or response contains a higher term: set currentTerm to it, convert to
         // follower."
-        if (any.term > current_term_) {
-          vote(any.term, std::nullopt);
-          follow(std::nullopt);
-        }
+        if (any.term > current_term_) enter_term(any.term);
         handle(from, any);
       },
       message);
@@ -69,6 +66,16 @@ void Raft::follow(std::optional<ServerId> leader) {
   leader_ = leader;
   pending_reads_.clear();
   due_ = now_ + random_.between(election_timeout, 2 * election_timeout);
+}
+
+/// A running election timer is not reset. Otherwise a candidate whose log is behind, and which
+/// therefore cannot win, would keep the others from standing for election.
+void Raft::enter_term(Term term) {
+  const bool was_leader = role_ == Role::leader;
+  const Time election_due = due_;
+  vote(term, std::nullopt);
+  follow(std::nullopt);
+  if (!was_leader) due_ = election_due;
 }
 
 /// "On conversion to candidate: increment currentTerm, vote for self, reset election timer, send

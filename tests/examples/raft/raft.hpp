@@ -135,6 +135,7 @@ class Raft {
 
   bool has_leader() const;
   void follow(std::optional<ServerId> leader);
+  void enter_term(Term term);
   void start_election();
   void lead_if_elected();
   void replicate();

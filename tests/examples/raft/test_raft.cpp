@@ -103,6 +103,16 @@ TEST_CASE("nobody votes for a candidate whose log is behind") {
   CHECK(s.reply<Vote>(1, RequestVote{6, 1, 3}).granted);
 }
 
+TEST_CASE("a candidate whose log is behind does not delay the next election") {
+  Server s;
+  s.take(1, entries(1, 0, 0, {{1, "a"}}));
+  const Time due = s.next_due();
+  s.now += 400ms;
+  CHECK_FALSE(s.reply<Vote>(2, RequestVote{2, 0, 0}).granted);
+  CHECK(s.term() == 2);
+  CHECK(s.next_due() == due);
+}
+
 TEST_CASE("a server that hears its leader ignores candidates") {
   Server s;
   s.take(1, entries(1, 0, 0, {}));
