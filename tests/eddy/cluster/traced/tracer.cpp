@@ -98,7 +98,7 @@ class Tracer : public TracedLoop {
     Time time = Time::max();
     TracedNode* node = nullptr;
     TracedThread* thread = nullptr;
-    std::optional<Alarms::Id> alarm = {};
+    const Alarms::Id* alarm = nullptr;
   };
 
   /// Lets threads run until a node may have written something or has ended, or a timer is due.
@@ -110,8 +110,9 @@ class Tracer : public TracedLoop {
         on_deadline(*due.thread);
       } else if (due.alarm) {
         due.node->wake_soon();
-        syscalls_.alarms().fire(*due.alarm);
-        if (due.alarm->second < 0) syscalls_.interrupt_parked(*due.node);  // by SIGALRM
+        const Alarms::Id id = *due.alarm;  // firing may remove the alarm
+        syscalls_.alarms().fire(id);
+        if (id.second < 0) syscalls_.interrupt_parked(*due.node);  // by SIGALRM
       } else if (due.node->next_wake <= machine_.now) {
         wake(*due.node);
       }
@@ -141,7 +142,7 @@ class Tracer : public TracedLoop {
     for (const auto& [id, alarm] : syscalls_.alarms().pending())
       if (const Time time = alarm.node->clock.to_global(alarm.deadline);
           time < due.time && !alarm.node->paused)
-        due = {time, alarm.node, nullptr, id};
+        due = {time, alarm.node, nullptr, &id};
     return due;
   }
 
