@@ -159,8 +159,7 @@ std::string Results::first_anomaly() const {
 
 bool Results::fails_like(const Results& other) const {
   return verdict == other.verdict && node_failure == other.node_failure &&
-         broken_invariant == other.broken_invariant && first_anomaly() == other.first_anomaly() &&
-         std::ranges::includes(other.anomalies(), anomalies());
+         broken_invariant == other.broken_invariant && first_anomaly() == other.first_anomaly();
 }
 
 bool Results::is_inconclusive() const {

@@ -102,8 +102,7 @@ struct Results {
   std::set<std::string> anomalies() const;
   /// Returns the kind of the first explanation that is not a possible cause, or "".
   std::string first_anomaly() const;
-  /// Whether this test has the same verdict and the same first anomaly as the other, and no anomaly
-  /// that the other lacks.
+  /// Whether this test has the same verdict and the same first anomaly as the other.
   bool fails_like(const Results& other) const;
   /// Whether faults left too little to check, and nothing else is wrong. A test is never
   /// inconclusive without faults, or if the failing operations ran after the nodes had recovered.

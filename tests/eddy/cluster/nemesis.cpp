@@ -141,6 +141,7 @@ void TargetedNemesis::wait(TargetedFault& fault) {
   Time gap = log_uniform(context_.interval / 8, 2 * context_.interval, fault.random);
   if (fault.kind.has(FaultKind::kills)) gap /= 2;  // kills are short, so inject more of them
   fault.timer = context_.loop.after(gap, [this, &fault] {
+    if (ignores_load_ && activity_.empty()) return begin(fault, "", draw_duration(fault));
     fault.awaits_novel_message = true;
     fault.timer =
         context_.loop.after(fault.random.between(Time(0), fault.max_novel_wait), [this, &fault] {

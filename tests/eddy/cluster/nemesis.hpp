@@ -57,6 +57,9 @@ class TargetedNemesis {
 
   /// Ignores permanent faults, which Nemesis injects.
   void start(const Strings& faults);
+  /// From now on, faults do not wait for messages from nodes that talk only to clients and
+  /// services, so that removing an operation does not move them.
+  void ignore_load() { ignores_load_ = true; }
   /// Does nothing before start() and after stop().
   void observe(const NetworkEvent& event);
   /// Heals all faults.
@@ -90,6 +93,7 @@ class TargetedNemesis {
   std::map<std::pair<std::string, std::string>, Time> last_sent_;  ///< by sender and type
   std::string disrupted_sender_;  ///< of the last novel message, if it triggered a link fault
   Time last_peer_message_ = Time::min();
+  bool ignores_load_ = false;
 };
 
 }  // namespace eddy

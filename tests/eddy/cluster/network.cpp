@@ -44,16 +44,23 @@ std::optional<Time> Network::removed_at(const std::string& id) const {
   return receiver == receivers_.end() ? std::nullopt : receiver->second.removed_at;
 }
 
+void Network::reseed(Random random) {
+  random_ = random;
+  is_reseeded_ = true;
+}
+
 void Network::send(Message sent) {
   const Role from = receivers_.at(sent.src).role;
   const Role to = receivers_.at(sent.dest).role;
   const bool involves_client = from == Role::client || to == Role::client;
+  if (is_reseeded_ && from != Role::client) random_ = receivers_.at(sent.src).cause.split();
   sent.id = static_cast<std::int64_t>(next_message_id_);
   const Envelope envelope = {
       .id = next_message_id_++,
       .sent_at = loop_.now(),
       .kind = involves_client ? Traffic::Kind::client : Traffic::Kind::server,
       .between_nodes = from == Role::node && to == Role::node,
+      .seed = is_reseeded_ ? random_.next() : 0,
       .message = std::make_shared<const Message>(std::move(sent))};
   const Message& message = *envelope.message;
   report(NetworkEvent::Kind::sent, envelope);
@@ -145,6 +152,7 @@ void Network::take_next(Receiver& receiver, bool is_awake) {
     }
     receiver.busy = true;
     if (scheduler_) scheduler_->on_dequeue(message);
+    if (is_reseeded_) random_ = Random(~envelope.seed);
     Time delay = random_.between(Time(0), options_.max_processing_delay);
     if (!is_awake || due > now) delay += options_.lateness.draw(random_);
     loop_.at(std::max(due, now) + delay,
@@ -178,6 +186,7 @@ void Network::deliver(Receiver& receiver, const Envelope& envelope) {
   if (envelope.kind == Traffic::Kind::client)
     receivers_.at(envelope.message->src).last_latency = loop_.now() - envelope.sent_at;
   report(NetworkEvent::Kind::received, envelope);
+  receiver.cause = Random(envelope.seed);
   receiver.on_receive(*envelope.message);
 }
 

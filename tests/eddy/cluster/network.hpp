@@ -134,6 +134,11 @@ class Network {
   void stall(std::set<Link> links) { stalled_links_ = std::move(links); }
   void end_stall();
 
+  /// Sets the random numbers for a client's next request. From the first call on, every other
+  /// message derives its own from the one that its sender received last. The delays and losses that
+  /// follow from one request then no longer depend on other requests.
+  void reseed(Random random);
+
   void set_latency(Latency latency) { options_.latency = latency; }
   LinkFaults& faults() { return faults_; }
   const Traffic& traffic() const { return traffic_; }
@@ -145,6 +150,7 @@ class Network {
     Time sent_at;
     Traffic::Kind kind;
     bool between_nodes;
+    std::uint64_t seed;  ///< see reseed()
     std::shared_ptr<const Message> message;
   };
 
@@ -160,6 +166,7 @@ class Network {
     std::size_t received_in_pause = 0;
     std::optional<Time> removed_at = std::nullopt;
     Time last_latency{0};
+    Random cause{0};  ///< seeded by the last message that it received
   };
 
   void transmit(const Envelope& envelope);
@@ -184,6 +191,7 @@ class Network {
   std::set<Link> stalled_links_;
   std::vector<Envelope> stalled_;
   std::map<Link, std::vector<Envelope>> awaiting_request_;  ///< see hold_back()
+  bool is_reseeded_ = false;
   std::uint64_t next_message_id_ = 0;
   std::uint64_t next_arrival_ = 0;
 };

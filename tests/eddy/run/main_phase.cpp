@@ -62,7 +62,7 @@ void MainPhase::dispatch() {
   }
 }
 
-/// Once --operations has skipped an operation, each operation's worker and its node's delays depend
+/// Once --operations has skipped an operation, each operation's worker and delays depend
 /// only on that operation's own random draw. Removing one operation then barely affects the others,
 /// so races survive shrinking.
 void MainPhase::perform(Load& load, const std::vector<Worker*>& idle) {
@@ -80,9 +80,13 @@ void MainPhase::perform(Load& load, const std::vector<Worker*>& idle) {
   const std::size_t number = drawn_++;
   if (options_.operations && !std::ranges::binary_search(*options_.operations, number)) {
     has_skipped_ = true;
+    targeted_nemesis_.ignore_load();
     return;
   }
-  if (has_skipped_) context_.cluster.host(worker.node()).reseed(Random(draw));
+  if (has_skipped_) {
+    context_.cluster.host(worker.node()).reseed(Random(draw));
+    context_.network.reseed(Random(~draw));
+  }
   worker.perform(invocation, [this] {
     dispatch();
     end_if_over();

@@ -167,6 +167,29 @@ TEST_CASE("a process draws the same random numbers for an operation if others ar
   CHECK(last_uuid({1, 2, 3, 4, 5, 20, 30, 40, 50}) == last_uuid({20, 30, 40, 50}));
 }
 
+TEST_CASE("an operation's messages take equally long if other operations are removed") {
+  TestOptions options = failing("g-counter", "lost-update");
+  options.rate = 2;
+  options.time_limit_s = 30;
+  options.latency_ms = 5;
+  options.latency_distribution = Latency::Distribution::exponential;
+  options.faults = {"reorder"};
+  options.nemesis_interval_s = 0.5;
+  options.targeted = true;
+  const auto late_events = [&](const Numbers& operations) {
+    options.operations = operations;
+    std::vector<std::int64_t> times_ns;
+    for (const Op& op : run_trial(options).history)
+      if (Time(op.time_ns) > 10s && Time(op.time_ns) < 30s) times_ns.push_back(op.time_ns);
+    REQUIRE(times_ns.size() > 10);
+    return times_ns;
+  };
+  Numbers late, all = {1, 2, 3, 4};
+  for (std::size_t number = 30; number < 50; ++number) late.push_back(number);
+  all.insert(all.end(), late.begin(), late.end());
+  CHECK(late_events(all) == late_events(late));
+}
+
 TEST_CASE("an interrupt ends shrinking, and the smallest test so far stays") {
   const TestOptions options = failing("broadcast", "dropped-value");
   const Trial failed = run_trial(options);
