@@ -52,19 +52,21 @@ void require_workload(const Checker& checker, const History& history) {
 }
 
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options) {
-  const std::vector<OpPair> completed = completed_ops(history);  // throws for a malformed history
+  const std::vector<Operation> completed =
+      completed_ops(history);  // throws for a malformed history
   CheckResult result;
   try {
     result = checker.check(history, options);
-  } catch (const CheckerError& error) {
+  } catch (const UncheckableHistory& error) {
     result.set_unknown(error.code,
                        error.sentence + ". Maelstrom's checker fails on such a history.");
-  } catch (const CheckerFailed& error) {
+  } catch (const CheckerFailure& error) {
     result.set_unknown("checker-failed",
                        Sentence("the {} checker failed: {}", checker.name, error.what()));
   }
   for (const auto& [request, reply] : completed)
-    if (checker.answers && reply.type == OpType::ok && !checker.answers(reply.value, request.value))
+    if (checker.reply_matches && reply.type == OpType::ok &&
+        !checker.reply_matches(reply.value, request.value))
       result.add_strict_only(finding_kind::mismatched_reply,
                              Sentence("{} requested {} and received {}.", client_of(reply),
                                       request.value, reply.value));
@@ -84,7 +86,7 @@ int compare_values(const Json& a, const Json& b) {
   const bool same_type = (a.is_number() && b.is_number()) || (is_text(a) && is_text(b)) ||
                          (a.is_boolean() && b.is_boolean());
   if (!same_type)
-    throw CheckerError("not-comparable", Sentence("{} and {} cannot be compared", a, b));
+    throw UncheckableHistory("not-comparable", Sentence("{} and {} cannot be compared", a, b));
   return a < b ? -1 : (b < a ? 1 : 0);
 }
 

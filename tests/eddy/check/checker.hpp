@@ -34,9 +34,9 @@ struct NetworkInfo {
   Time latency{0};  ///< the mean latency of a message
 };
 
-/// The operations of a test with crashes, grouped for Checker::check_final_reads.
-struct FinalReads {
-  std::vector<OpPair> main_phase;  ///< its successful operations, by completion
+/// The operations of a test with crashes, grouped for Checker::check_after_crashes.
+struct CrashHistory {
+  std::vector<Operation> main_phase;  ///< its successful operations, by completion
   std::map<std::string, std::vector<const Op*>> by_node;  ///< successful final operations
   std::vector<const Op*> failed;                          ///< unsuccessful final operations
 };
@@ -64,7 +64,7 @@ struct Checker {
   std::function<CheckResult(const History&, const CheckOptions&)> check;
 
   /// Whether the value of a successful operation is an answer to the value of its invocation.
-  bool (*answers)(const Json& reply, const Json& request) = nullptr;
+  bool (*reply_matches)(const Json& reply, const Json& request) = nullptr;
 
   /// Returns the keys that an op uses.
   std::vector<Json> (*keys_of)(const Op&) = nullptr;
@@ -73,7 +73,7 @@ struct Checker {
   std::vector<KeyedElement> (*elements_of)(const Op&) = nullptr;
 
   /// Reports what crashes have lost, for data that does not consist of elements.
-  void (*check_final_reads)(const FinalReads&, CheckResult&) = nullptr;
+  void (*check_after_crashes)(const CrashHistory&, CheckResult&) = nullptr;
 
   /// Checks how soon acknowledged writes became visible. Requires that partitions were the only
   /// faults, because a history does not record which links other faults affected.
@@ -82,7 +82,7 @@ struct Checker {
   bool is_custom = false;  ///< true for a user's own workload
 
   /// Whether nodes must share and keep data. False for echo and unique-ids.
-  bool stores_data() const { return is_custom || elements_of || check_final_reads; }
+  bool stores_data() const { return is_custom || elements_of || check_after_crashes; }
 };
 
 /// Returns the names of the built-in workloads.
@@ -102,7 +102,8 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
 
 /// Clojure's `compare`, which Maelstrom's checkers sort by. Returns a negative number, 0 or a
 /// positive number. Null comes first, numbers are ordered by value (1 equals 1.0), and lists by
-/// length and then by element. Throws CheckerError for objects and for values of different types.
+/// length and then by element. Throws UncheckableHistory for objects and for values of different
+/// types.
 int compare_values(const Json& a, const Json& b);
 
 /// Returns the element at index floor(q * size), or the last one. `sorted` must not be empty.

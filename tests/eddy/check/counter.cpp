@@ -17,7 +17,7 @@ std::int64_t saturating_add(std::int64_t a, std::int64_t b) {
 }
 
 [[noreturn]] void throw_overflow() {
-  throw CheckerError("sum-overflow", "a possible sum does not fit in 64 bits");
+  throw UncheckableHistory("sum-overflow", "a possible sum does not fit in 64 bits");
 }
 
 std::int64_t checked_add(std::int64_t a, std::int64_t b) {
@@ -26,10 +26,10 @@ std::int64_t checked_add(std::int64_t a, std::int64_t b) {
   return sum;
 }
 
-/// Returns the op's value. Throws CheckerError `error` if it is not an integer.
+/// Returns the op's value. Throws UncheckableHistory `error` if it is not an integer.
 std::int64_t integer_of(const Op& op, const char* error, const char* verb) {
   if (!is_integer(op.value))
-    throw CheckerError(
+    throw UncheckableHistory(
         error, Sentence("{} {} {}, which is not an integer", client_of(op), verb, op.value));
   if (!is_int64(op.value)) throw_overflow();
   return op.value.get<std::int64_t>();
@@ -67,8 +67,8 @@ std::vector<Range> acceptable_sums(const History& history) {
       else
         sums.back().high = std::max(sums.back().high, range.high);
     if (sums.size() > max_ranges)
-      throw CheckerError("too-many-acceptable-sums",
-                         "the adds with unknown outcomes allow too many different sums");
+      throw UncheckableHistory("too-many-acceptable-sums",
+                               "the adds with unknown outcomes allow too many different sums");
   }
   return sums;
 }
@@ -172,7 +172,7 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
 }
 
 /// The final reads of a counter must be equal.
-void check_final_sums(const FinalReads& reads, CheckResult& result) {
+void check_final_sums(const CrashHistory& reads, CheckResult& result) {
   for (const auto& [node, ops] : reads.by_node) {
     const Op& read = *ops.back();
     const Op& first = *reads.by_node.begin()->second.back();
@@ -183,7 +183,7 @@ void check_final_sums(const FinalReads& reads, CheckResult& result) {
 }
 
 /// If the counter only grows, its final reads must also be at least as high as every earlier read.
-void check_final_growing_sums(const FinalReads& reads, CheckResult& result) {
+void check_final_growing_sums(const CrashHistory& reads, CheckResult& result) {
   check_final_sums(reads, result);
   const Op* highest = nullptr;
   for (const auto& [invocation, completion] : reads.main_phase)
@@ -223,7 +223,7 @@ Checker g_counter_checker() {
   return {.name = "g-counter",
           .operations = {"add"},
           .check = check_counter,
-          .check_final_reads = check_final_growing_sums,
+          .check_after_crashes = check_final_growing_sums,
           .check_propagation = check_sum_propagation};
 }
 
@@ -231,7 +231,7 @@ Checker pn_counter_checker() {
   return {.name = "pn-counter",
           .operations = {"add"},
           .check = check_counter,
-          .check_final_reads = check_final_sums};
+          .check_after_crashes = check_final_sums};
 }
 
 }  // namespace eddy

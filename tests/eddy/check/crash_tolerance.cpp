@@ -9,7 +9,7 @@ namespace eddy {
 namespace {
 
 /// Sets, logs and lists: each node must return every element that was acknowledged or read earlier.
-void check_final_elements(const Checker& checker, const FinalReads& reads, CheckResult& result) {
+void check_final_elements(const Checker& checker, const CrashHistory& reads, CheckResult& result) {
   struct Collection {
     Interner elements;
     /// By element: the first operation that showed it, and whether that was a read.
@@ -49,7 +49,7 @@ History history_of_survivors(History history) {
   for (const FaultSpan& fault : fault_spans(history))
     if (fault.kind->has(FaultKind::kills))
       for (const auto& [node, effect] : fault.effects) last_crash_ns[node] = fault.began_ns;
-  for (const OpPair& pair : completed_ops(history)) {
+  for (const Operation& pair : completed_ops(history)) {
     Op& invocation = history[&pair.invocation - history.data()];
     Op& op = history[&pair.completion - history.data()];
     const auto crash = last_crash_ns.find(op.node);
@@ -66,8 +66,8 @@ History history_of_survivors(History history) {
 
 CheckResult check_crash_tolerance(const Checker& checker, const History& history,
                                   std::int64_t first_final) {
-  FinalReads reads;
-  for (const OpPair& op : completed_ops(history)) {
+  CrashHistory reads;
+  for (const Operation& op : completed_ops(history)) {
     const Op& completion = op.completion;
     if (op.invocation.index < first_final) {
       if (completion.type == OpType::ok) reads.main_phase.push_back(op);
@@ -80,7 +80,7 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
   }
   CheckResult result;
   if (checker.elements_of) check_final_elements(checker, reads, result);
-  if (checker.check_final_reads) checker.check_final_reads(reads, result);
+  if (checker.check_after_crashes) checker.check_after_crashes(reads, result);
   if (result.verdict() != Verdict::valid) return result;
   for (const Op* op : reads.failed) {
     if (!op->has_error("key-does-not-exist") && !reads.by_node.contains(op->node))

@@ -11,7 +11,7 @@ namespace {
 
 using Ops = std::vector<const Op*>;
 
-/// Maelstrom's order of ids, in which 1 and 1.0 are equal. Throws CheckerError.
+/// Maelstrom's order of ids, in which 1 and 1.0 are equal. Throws UncheckableHistory.
 struct IdOrder {
   bool operator()(const Json& a, const Json& b) const { return compare_values(a, b) < 0; }
 };
@@ -20,7 +20,7 @@ struct IdOrder {
 using Duplicates = std::map<Json, Ops, IdOrder>;
 
 /// Returns [least, greatest]. As in Maelstrom's checker, each id must be comparable with the two,
-/// even if it is one of them. Throws CheckerError.
+/// even if it is one of them. Throws UncheckableHistory.
 Json range_of(const Ops& generated) {
   Json least;
   Json greatest;
@@ -96,7 +96,7 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
     result.metrics["duplicated-count"] = duplicates.size();
     result.metrics["duplicated"] = most_frequent(duplicates);
     for (const auto& [id, ops] : duplicates) explain_duplicate(id, ops, result);
-  } catch (const CheckerError& error) {
+  } catch (const UncheckableHistory& error) {
     for (const Ops& ops : ops_by_id) explain_duplicate(ops[0]->value, ops, result);
     result.set_unknown(error.code, error.sentence + ", so the ids have no range.");
   }

@@ -69,7 +69,8 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
 
 /// Describes the faults that affected the operations' nodes, from the first invocation to the last
 /// completion: "n2 was cut off from n0 n1 from 0.500 s to 4.000 s."
-std::string describe_faults(const std::vector<FaultSpan>& faults, const std::vector<OpPair>& ops) {
+std::string describe_faults(const std::vector<FaultSpan>& faults,
+                            const std::vector<Operation>& ops) {
   std::int64_t begin_ns = std::numeric_limits<std::int64_t>::max();
   std::int64_t end_ns = 0;
   std::set<std::string> nodes;
@@ -95,7 +96,7 @@ std::string describe_faults(const std::vector<FaultSpan>& faults, const std::vec
 }
 
 /// Describes an operation: "c4 of n0, write [3,5], ok". An op without a partner stands for both.
-std::string describe_operation(const OpPair& op) {
+std::string describe_operation(const Operation& op) {
   const auto& [invocation, completion] = op;
   std::string text = client_of(invocation).text + ", " + invocation.f;
   if (!invocation.value.is_null()) text += " " + short_json(invocation.value);
@@ -118,14 +119,14 @@ std::vector<Explanation> explain(const History& history, const Results& results)
   std::vector<Explanation> explanations;
   const std::vector<Explanation> findings = all_findings(history, results);
   if (findings.empty()) return explanations;
-  const std::vector<PairedOp> pairs = pair_ops(history);
+  const std::vector<OpAndPartner> pairs = pair_ops(history);
   const std::vector<FaultSpan> faults = fault_spans(history);
   for (Explanation each : findings) {
-    std::vector<OpPair> ops;
+    std::vector<Operation> ops;
     for (const std::int64_t index : std::set(each.operations.begin(), each.operations.end())) {
       const auto& [op, partner] = pairs[find_op(history, index) - history.data()];
       const Op& other = partner ? *partner : op;
-      ops.push_back(op.type == OpType::invoke ? OpPair{op, other} : OpPair{other, op});
+      ops.push_back(op.type == OpType::invoke ? Operation{op, other} : Operation{other, op});
       if (ops.size() <= max_evidence)
         each.evidence.push_back(format_seconds(op.time_ns) + ": " + describe_operation(ops.back()));
     }

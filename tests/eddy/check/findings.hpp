@@ -143,8 +143,8 @@ struct CheckResult {
 Json to_json(const CheckResult& result);
 
 /// Thrown by a checker where Maelstrom's checker throws. check() turns it into the verdict unknown.
-struct CheckerError : std::runtime_error {
-  CheckerError(const char* name, const Sentence& why)
+struct UncheckableHistory : std::runtime_error {
+  UncheckableHistory(const char* name, const Sentence& why)
       : std::runtime_error(why.text), code(name), sentence(why) {}
 
   const char* code;   ///< a short name, for the metric "error"
@@ -152,7 +152,7 @@ struct CheckerError : std::runtime_error {
 };
 
 /// Thrown by a checker that cannot do its work, whatever the history. Also means "unknown".
-struct CheckerFailed : std::runtime_error {
+struct CheckerFailure : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 

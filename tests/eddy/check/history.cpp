@@ -117,8 +117,8 @@ std::string to_jsonl(const History& history) {
   return text;
 }
 
-std::vector<PairedOp> pair_ops(const History& history) {
-  std::vector<PairedOp> pairs;
+std::vector<OpAndPartner> pair_ops(const History& history) {
+  std::vector<OpAndPartner> pairs;
   std::unordered_map<std::int64_t, std::size_t> open;  // positions by process
   for (const Op& op : history) {
     if (!pairs.empty() && op.index <= pairs.back().op.index)
@@ -144,8 +144,8 @@ std::vector<PairedOp> pair_ops(const History& history) {
   return pairs;
 }
 
-std::vector<OpPair> completed_ops(const History& history) {
-  std::vector<OpPair> completed;
+std::vector<Operation> completed_ops(const History& history) {
+  std::vector<Operation> completed;
   for (const auto& [op, partner] : pair_ops(history))
     if (partner && op.type != OpType::invoke) completed.push_back({*partner, op});
   return completed;

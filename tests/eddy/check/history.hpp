@@ -82,7 +82,7 @@ Op op_from_json(const Json& json);
 History read_history(const std::string& jsonl);
 std::string to_jsonl(const History& history);
 
-struct PairedOp {
+struct OpAndPartner {
   const Op& op;
   /// The completion of an invocation, or vice versa. Null for the nemesis, for an invocation that
   /// never completed, and for an info without an invocation.
@@ -91,16 +91,16 @@ struct PairedOp {
 
 /// Returns each op of the history with its partner. Throws OpError if indices do not increase, if a
 /// process has two operations in flight, or if it completes an operation that it did not invoke.
-std::vector<PairedOp> pair_ops(const History& history);
+std::vector<OpAndPartner> pair_ops(const History& history);
 
 /// A completed operation.
-struct OpPair {
+struct Operation {
   const Op& invocation;
   const Op& completion;
 };
 
 /// Returns the completed operations in order of completion. Throws like pair_ops().
-std::vector<OpPair> completed_ops(const History& history);
+std::vector<Operation> completed_ops(const History& history);
 
 /// Returns the op with this index, or null.
 const Op* find_op(const History& history, std::int64_t index);

@@ -34,8 +34,8 @@ void promote_strict_findings(CheckResult& result) {
 
 }  // namespace
 
-StatsByF operation_stats(const Checker& checker, const History& history) {
-  StatsByF by_f;
+StatsByOperation operation_stats(const Checker& checker, const History& history) {
+  StatsByOperation by_f;
   for (const Op& op : history) {
     if (op.process == nemesis_process) continue;
     if (op.type == OpType::ok) ++by_f[op.f].ok;
@@ -55,7 +55,7 @@ StatsByF operation_stats(const Checker& checker, const History& history) {
   return by_f;
 }
 
-OperationStats sum_of(const StatsByF& stats) {
+OperationStats sum_of(const StatsByOperation& stats) {
   OperationStats sum;
   for (const auto& [f, each] : stats)
     sum = {sum.ok + each.ok, sum.fail + each.fail, sum.info + each.info};
@@ -70,7 +70,7 @@ double achieved_rate(const History& history, Time main_phase) {
   return 1000 * static_cast<double>(begun) / glomers::to_ms(main_phase);
 }
 
-CheckResult check_replies(const History& history) {
+CheckResult check_reply_format(const History& history) {
   CheckResult result;
   for (const Op& op : history) {
     if (!op.has_error(malformed_reply) || op.error.size() != 3) continue;
@@ -81,7 +81,7 @@ CheckResult check_replies(const History& history) {
   return result;
 }
 
-CheckResult check_stats(const History& history, const StatsByF& stats) {
+CheckResult check_some_succeed(const History& history, const StatsByOperation& stats) {
   CheckResult result;
   for (const auto& [f, each] : stats)
     if (!each.has_success)
@@ -92,7 +92,7 @@ CheckResult check_stats(const History& history, const StatsByF& stats) {
   return result;
 }
 
-void check_final_ops(const History& history, Time load_end, CheckResult& result) {
+void check_nodes_recover(const History& history, Time load_end, CheckResult& result) {
   std::map<std::string, std::vector<const Op*>> final_ops;  // by node
   for (const auto& [invocation, op] : completed_ops(history))
     if (invocation.final || invocation.time_ns > load_end.count())
@@ -112,8 +112,8 @@ void check_final_ops(const History& history, Time load_end, CheckResult& result)
   }
 }
 
-Results judge(const Checker& checker, const History& history, CheckResult workload,
-              ChecksByName other_checks, bool strict) {
+Results combine_checks(const Checker& checker, const History& history, CheckResult workload,
+                       ChecksByName other_checks, bool strict) {
   Results results;
   results.stores_data = checker.stores_data();
   results.stats = operation_stats(checker, history);
@@ -137,11 +137,11 @@ Results check_history(const Checker& checker, const History& history, const Chec
   CheckResult workload = check(checker, history, options);
   ChecksByName other_checks;
   if (strict) {
-    check_final_ops(history, glomers::never, workload);
-    other_checks = {{stats_check, check_stats(history, operation_stats(checker, history))},
-                    {"malformed-replies", check_replies(history)}};
+    check_nodes_recover(history, glomers::never, workload);
+    other_checks = {{stats_check, check_some_succeed(history, operation_stats(checker, history))},
+                    {"malformed-replies", check_reply_format(history)}};
   }
-  return judge(checker, history, std::move(workload), std::move(other_checks), strict);
+  return combine_checks(checker, history, std::move(workload), std::move(other_checks), strict);
 }
 
 std::set<std::string> Results::anomalies() const {

@@ -29,10 +29,10 @@ struct OperationStats {
   double latency_ms(double q) const { return quantile(latencies_ms, q); }
 };
 
-using StatsByF = std::map<std::string, OperationStats>;
-StatsByF operation_stats(const Checker& checker, const History& history);
+using StatsByOperation = std::map<std::string, OperationStats>;
+StatsByOperation operation_stats(const Checker& checker, const History& history);
 /// Adds up ok, fail and info.
-OperationStats sum_of(const StatsByF& stats);
+OperationStats sum_of(const StatsByOperation& stats);
 
 /// Returns the number of invocations per second during the main phase.
 double achieved_rate(const History& history, Time main_phase);
@@ -87,7 +87,7 @@ struct Results {
   ChecksByName other_checks;              ///< "availability", "quiescence", ...
   std::vector<Explanation> explanations;  ///< why the verdict is not valid
   Strings notes;                          ///< sentences without a final period
-  StatsByF stats;
+  StatsByOperation stats;
 
   bool stores_data = false;  ///< as in the workload's Checker
   /// Whether faults account for the operations that never succeeded.
@@ -117,17 +117,17 @@ Results check_history(const Checker& checker, const History& history, const Chec
                       bool strict = false);
 
 /// Combines the results of checks that the caller has run into a verdict, and explains it.
-Results judge(const Checker& checker, const History& history, CheckResult workload,
-              ChecksByName other_checks, bool strict);
+Results combine_checks(const Checker& checker, const History& history, CheckResult workload,
+                       ChecksByName other_checks, bool strict);
 
 /// Requires OperationStats::has_success for each operation name.
-CheckResult check_stats(const History& history, const StatsByF& stats);
+CheckResult check_some_succeed(const History& history, const StatsByOperation& stats);
 
 /// Reports malformed replies.
-CheckResult check_replies(const History& history);
+CheckResult check_reply_format(const History& history);
 
 /// Requires each node to complete a final operation, because its final state is unknown otherwise.
 /// An operation is final if it is marked as such, or was invoked after `load_end`.
-void check_final_ops(const History& history, Time load_end, CheckResult& result);
+void check_nodes_recover(const History& history, Time load_end, CheckResult& result);
 
 }  // namespace eddy

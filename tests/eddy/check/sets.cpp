@@ -212,8 +212,8 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
   auto is_less = [](const Json& a, const Json& b) {
     const int order = compare_values(a, b);
     if (order == 0 && !same_value(a, b))
-      throw CheckerError("not-comparable",
-                         Sentence("{} and {} are different, but equal in order", a, b));
+      throw UncheckableHistory("not-comparable",
+                               Sentence("{} and {} are different, but equal in order", a, b));
     return order < 0;
   };
   try {
@@ -226,8 +226,8 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
     return check_set_full(history, "add");
   } catch (const OpError& error) {
     const Op* const op = find_op(history, error.index);
-    throw CheckerError("invalid-op",
-                       Sentence("{} ended its {} with {}", client_of(*op), op->f, op->value));
+    throw UncheckableHistory("invalid-op",
+                             Sentence("{} ended its {} with {}", client_of(*op), op->f, op->value));
   }
 }
 

@@ -19,7 +19,7 @@
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
-#include "tests/eddy/report/table.hpp"
+#include "tests/eddy/report/suite_table.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {

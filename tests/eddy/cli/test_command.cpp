@@ -73,7 +73,7 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOption
 
   const std::uint64_t seed = results.failed.begin()->first;
   std::cout << "\nseed " << seed << ":" << std::endl;
-  if (run_and_show(tests.at(seed), save) == exit_valid)
+  if (run_and_show(tests.test_for_seed(seed), save) == exit_valid)
     print_notes({"this seed failed before, so the program depends on something besides the seed"});
   return status;
 }

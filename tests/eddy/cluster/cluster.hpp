@@ -55,7 +55,7 @@ class Cluster {
 
   NodeHost& host(const std::string& id) const { return *members_.at(id).host; }
   const Strings& ids() const { return ids_; }
-  bool has_crashed(const std::string& id) const { return members_.at(id).has_crashed; }
+  bool is_gone(const std::string& id) const { return members_.at(id).is_gone; }
   /// The nodes that have not crashed.
   Strings survivors() const;
   /// Whether all survivors are alive and have replied to `init`.
@@ -76,7 +76,7 @@ class Cluster {
   struct Member {
     std::unique_ptr<NodeHost> host;
     NodeState state = NodeState::dead;
-    bool has_crashed = false;      ///< it stays dead
+    bool is_gone = false;          ///< it stays dead
     bool silenced = false;         ///< its output is ignored
     std::vector<Message> waiting;  ///< buffered until the node can handle them
     std::string wrong_reply;       ///< the last invalid reply to `init`

@@ -162,10 +162,10 @@ Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
 Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation& skip) {
   const Json& key = skip.details.key;
   const Json& value = skip.details.value;
-  const std::vector<OpPair> ops = completed_ops(trial.history);
+  const std::vector<Operation> ops = completed_ops(trial.history);
   const auto poll = std::ranges::find_if(
-      ops, [&](const OpPair& op) { return op.completion.index == skip.operations.front(); });
-  const auto send = std::ranges::find_if(ops, [&](const OpPair& op) {
+      ops, [&](const Operation& op) { return op.completion.index == skip.operations.front(); });
+  const auto send = std::ranges::find_if(ops, [&](const Operation& op) {
     return op.invocation.f == "send" && op.invocation.value[0] == Json::array({"send", key, value});
   });
   if (poll == ops.end() || send == ops.end()) return {};
@@ -210,7 +210,7 @@ Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation&
 }
 
 /// If the nodes never communicated although the workload needs it, lists that as the first cause.
-void add_isolation(const Strings& nodes, const Traffic& traffic, Results& results) {
+void explain_no_traffic(const Strings& nodes, const Traffic& traffic, Results& results) {
   std::vector<Explanation>& all = results.explanations;
   if (!results.stores_data || nodes.size() == 1 || traffic.server_messages > 0) return;
   if (all.empty() || all[0].source != workload_check) return;
@@ -222,13 +222,13 @@ void add_isolation(const Strings& nodes, const Traffic& traffic, Results& result
 
 /// Reports operations that timed out although no fault was active: as an explanation, or as a note
 /// if the test passed.
-void add_timeouts(Trial& trial) {
+void explain_timeouts(Trial& trial) {
   if (trial.was_explored) return;  // a schedule loses and delays messages without a fault
   const std::vector<FaultSpan> faults = fault_spans(trial.history);
   std::map<std::string, std::size_t> totals;  // by operation type
   std::vector<const Op*> timeouts;            // invocations, all of the same type
   std::set<std::string> nodes;
-  for (const OpPair& op : completed_ops(trial.history)) {
+  for (const Operation& op : completed_ops(trial.history)) {
     const Op& invocation = op.invocation;
     const auto overlaps = [&](const FaultSpan& fault) {
       return fault.overlaps(invocation.time_ns, op.completion.time_ns);
@@ -287,8 +287,8 @@ void add_causes(const MessageLog& log, Trial& trial) {
   if (!trial.results.error.empty()) return add_last_message(log, trial.results);
   std::vector<Explanation>& explanations = trial.results.explanations;
   const Strings all_nodes = node_ids(trial.options);
-  add_isolation(all_nodes, trial.traffic, trial.results);
-  add_timeouts(trial);
+  explain_no_traffic(all_nodes, trial.traffic, trial.results);
+  explain_timeouts(trial);
 
   // The other causes need every message, and the log has none from a silenced node.
   const auto is_silenced = [](const Explanation& each) {

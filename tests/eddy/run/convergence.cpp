@@ -34,7 +34,7 @@ bool survivors_agree(const TrialContext& context, const Ports& ports,
   bool agree = true;
   std::size_t missing = context.cluster.survivors().size() * requests.size();
   for (const auto& port : ports) {
-    if (context.cluster.has_crashed(port->node())) continue;
+    if (context.cluster.is_gone(port->node())) continue;
     for (std::size_t i = 0; i < requests.size(); ++i)
       port->rpc(requests[i], [&, i](const RpcResult& result) {
         Json reply = result.ok() ? *result.value : Json::object();
@@ -50,7 +50,7 @@ bool survivors_agree(const TrialContext& context, const Ports& ports,
 
 }  // namespace
 
-void check_final_state(const TrialContext& context, const Ports& ports) {
+void wait_for_convergence(const TrialContext& context, const Ports& ports) {
   Trial& trial = context.trial;
   const auto& requests = find_workload(trial.options.workload).convergence_requests;
   const Module* const found = find_module(program_path(trial.options));

@@ -11,6 +11,6 @@ namespace eddy {
 ///
 /// Nodes without heartbeats must become quiescent. Other nodes, including unknown programs, only
 /// have to converge, and need no extra time if they already agree after the final phase.
-void check_final_state(const TrialContext& context, const Ports& ports);
+void wait_for_convergence(const TrialContext& context, const Ports& ports);
 
 }  // namespace eddy

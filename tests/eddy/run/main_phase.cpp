@@ -5,12 +5,12 @@
 
 namespace eddy {
 
-MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random load, Random nemesis,
+MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random stream, Random nemesis,
                      Random targeted_nemesis)
     : context_(context),
       options_(context.trial.options),
       workers_(workers),
-      random_(load),
+      random_(stream),
       faults_{context.loop,
               context.network,
               context.cluster,
@@ -21,9 +21,9 @@ MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random load,
       nemesis_(faults_, nemesis),
       targeted_nemesis_(faults_, targeted_nemesis) {
   if (options_.rate > 0)  // the mean gap is clamped, so that it fits into Time
-    loads_.push_back({.mean_gap = glomers::from_ms(1000 / std::max(options_.rate, 1e-6))});
+    streams_.push_back({.mean_gap = glomers::from_ms(1000 / std::max(options_.rate, 1e-6))});
   if (const auto interval = context.workload.crash_interval)
-    loads_.push_back({.mean_gap = *interval, .is_crashes = true});
+    streams_.push_back({.mean_gap = *interval, .is_crashes = true});
 }
 
 void MainPhase::start(std::function<void()> on_over) {
@@ -36,46 +36,46 @@ void MainPhase::start(std::function<void()> on_over) {
     nemesis_.start(options_.faults);
   }
   context_.loop.after(options_.time_limit(), [this] { nemesis_.suspend(); });
-  for (Load& load : loads_) schedule(load, context_.loop.now());
+  for (OperationStream& stream : streams_) schedule(stream, context_.loop.now());
   context_.loop.after(options_.time_limit(), [this] { stop_load(); });
 }
 
-void MainPhase::schedule(Load& load, Time due) {
-  load.due = due;
-  context_.loop.at(due, [this, &load] {
-    load.is_due = true;
+void MainPhase::schedule(OperationStream& stream, Time due) {
+  stream.due = due;
+  context_.loop.at(due, [this, &stream] {
+    stream.is_due = true;
     dispatch();
   });
 }
 
 /// Starts the operations that are due, if workers are idle.
 void MainPhase::dispatch() {
-  for (Load& load : loads_) {
-    if (!load.is_due || is_stopped_) continue;
+  for (OperationStream& stream : streams_) {
+    if (!stream.is_due || is_stopped_) continue;
     std::vector<Worker*> idle;
     for (Worker& worker : workers_)
       if (worker.is_idle()) idle.push_back(&worker);
     if (idle.empty())
-      load.was_blocked = true;
+      stream.was_blocked = true;
     else
-      perform(load, idle);
+      perform(stream, idle);
   }
 }
 
 /// Once --operations has skipped an operation, each operation's worker and delays depend
 /// only on that operation's own random draw. Removing one operation then barely affects the others,
 /// so races survive shrinking.
-void MainPhase::perform(Load& load, const std::vector<Worker*>& idle) {
+void MainPhase::perform(OperationStream& stream, const std::vector<Worker*>& idle) {
   const std::uint64_t draw = random_.next();
   Worker& usual = workers_[draw % workers_.size()];
   Worker& worker = has_skipped_ && usual.is_idle() ? usual : *idle[draw % idle.size()];
   const Invocation invocation =
-      load.is_crashes ? Invocation{"crash"} : context_.workload.next(worker.number(), random_);
+      stream.is_crashes ? Invocation{"crash"} : context_.workload.next(worker.number(), random_);
   if (invocation.f.empty()) return stop_load();
 
-  const Time began = load.was_blocked ? context_.loop.now() : load.due;
-  load.is_due = load.was_blocked = false;
-  schedule(load, began + draw_gap(load.mean_gap));
+  const Time began = stream.was_blocked ? context_.loop.now() : stream.due;
+  stream.is_due = stream.was_blocked = false;
+  schedule(stream, began + draw_gap(stream.mean_gap));
 
   const std::size_t number = drawn_++;
   if (options_.operations && !std::ranges::binary_search(*options_.operations, number)) {

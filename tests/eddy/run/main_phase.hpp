@@ -14,7 +14,7 @@ namespace eddy {
 /// that finds no idle worker waits for one, and delays those after it.
 class MainPhase {
  public:
-  MainPhase(const TrialContext& context, Workers& workers, Random load, Random nemesis,
+  MainPhase(const TrialContext& context, Workers& workers, Random stream, Random nemesis,
             Random targeted_nemesis);
 
   /// Once the time limit has passed and the last operation has completed, heals all faults that
@@ -24,7 +24,7 @@ class MainPhase {
 
  private:
   /// The workload's usual operations, or its crashes.
-  struct Load {
+  struct OperationStream {
     Time mean_gap;
     bool is_crashes = false;
     Time due{0};
@@ -32,9 +32,9 @@ class MainPhase {
     bool was_blocked = false;  ///< the operation that is due found all workers busy
   };
 
-  void schedule(Load& load, Time due);
+  void schedule(OperationStream& stream, Time due);
   void dispatch();
-  void perform(Load& load, const std::vector<Worker*>& idle);
+  void perform(OperationStream& stream, const std::vector<Worker*>& idle);
   Time draw_gap(Time mean);
   void stop_load();
   void end_if_over();
@@ -46,7 +46,7 @@ class MainPhase {
   FaultContext faults_;
   Nemesis nemesis_;
   TargetedNemesis targeted_nemesis_;
-  std::vector<Load> loads_;
+  std::vector<OperationStream> streams_;
   std::size_t drawn_ = 0;  ///< operations so far, including those that --operations skips
   bool has_skipped_ = false;
   bool is_stopped_ = false;

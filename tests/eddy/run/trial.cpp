@@ -18,7 +18,7 @@ Sentence about_node(const std::string& node, const std::string& predicate) {
   return sentence;
 }
 
-CheckResult check_availability(const Trial& trial, const StatsByF& stats) {
+CheckResult check_availability(const Trial& trial, const StatsByOperation& stats) {
   const std::optional<double> minimum = trial.options.availability;
   CheckResult result;
   const auto begun = static_cast<double>(trial.traffic.operations);
@@ -49,7 +49,7 @@ bool faults_explain(const Trial& trial, const Results& results) {
 /// Adds the checks that Maelstrom does not have.
 void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   const TestOptions& options = trial.options;
-  checks["malformed-replies"] = check_replies(trial.history);
+  checks["malformed-replies"] = check_reply_format(trial.history);
   CheckResult& late_replies = checks[late_replies_check];
   for (const auto& [node, time, reason] : trial.violations.silenced)
     late_replies.add_strict_only(finding_kind::silenced, about_node(node, reason));
@@ -144,10 +144,10 @@ Results check_trial(const Trial& trial) {
     of_survivors = history_of_survivors(history);
   const History& guaranteed_history = of_survivors ? *of_survivors : history;
   CheckResult workload = check(checker, guaranteed_history, {options.consistency_models});
-  check_final_ops(history, trial.main_phase + 5s, workload);
+  check_nodes_recover(history, trial.main_phase + 5s, workload);
 
-  const StatsByF stats = operation_stats(checker, history);
-  ChecksByName checks = {{stats_check, check_stats(history, stats)},
+  const StatsByOperation stats = operation_stats(checker, history);
+  ChecksByName checks = {{stats_check, check_some_succeed(history, stats)},
                          {availability_check, check_availability(trial, stats)}};
   bool passes_maelstrom = !tolerance && workload.verdict() == Verdict::valid;
   for (const auto& [name, result] : checks) passes_maelstrom &= result.verdict() == Verdict::valid;
@@ -156,7 +156,8 @@ Results check_trial(const Trial& trial) {
         check_crash_tolerance(checker, guaranteed_history, *trial.first_final);
   add_extra_checks(trial, checks);
 
-  Results results = judge(checker, history, std::move(workload), std::move(checks), options.strict);
+  Results results =
+      combine_checks(checker, history, std::move(workload), std::move(checks), options.strict);
   results.is_explained_by_faults = !results.passed() && faults_explain(trial, results);
   results.notes = notes_on_trial(trial, results, passes_maelstrom);
   return results;

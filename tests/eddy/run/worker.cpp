@@ -41,7 +41,7 @@ void Worker::open_client() {
 void Worker::fail_over() {
   const Strings& nodes = context_.cluster.ids();
   auto position = static_cast<std::size_t>(std::ranges::find(nodes, node_) - nodes.begin());
-  while (context_.cluster.has_crashed(node_)) node_ = nodes[++position % nodes.size()];
+  while (context_.cluster.is_gone(node_)) node_ = nodes[++position % nodes.size()];
   if (needs_client_) return;  // it is a new process already
   needs_client_ = true;
   process_ += context_.worker_count;
@@ -50,7 +50,7 @@ void Worker::fail_over() {
 }
 
 void Worker::perform(const Invocation& invocation, std::function<void()> done) {
-  if (context_.cluster.has_crashed(node_)) fail_over();
+  if (context_.cluster.is_gone(node_)) fail_over();
   // As in Jepsen, a client whose operation timed out stays until its worker begins the next one.
   if (needs_client_) open_client();
   invocation_ = Op{.process = process_,

@@ -108,7 +108,7 @@ SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
   const auto started = std::chrono::steady_clock::now();
   SeedResults results;
   const auto job = [&](std::uint64_t i) {
-    return Json(run_seed(tests.at(tests.base.seed + i), on_progress));
+    return Json(run_seed(tests.test_for_seed(tests.base.seed + i), on_progress));
   };
   const auto on_result = [&](std::uint64_t i, const JobResult& result) {
     if (result.error.empty())
@@ -132,7 +132,7 @@ SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
   return results;
 }
 
-TestOptions SeedTests::at(std::uint64_t seed) const {
+TestOptions SeedTests::test_for_seed(std::uint64_t seed) const {
   TestOptions test = base;
   test.seed = seed;
   if (kind != SearchKind::fuzz) return test;

@@ -21,7 +21,7 @@ struct SeedTests {
   int node_count = 0;  ///< for fuzzing; if 0, each test picks its own
 
   /// Returns the test for a seed. For fuzzing it has a random cluster, load, latency and faults.
-  TestOptions at(std::uint64_t seed) const;
+  TestOptions test_for_seed(std::uint64_t seed) const;
 };
 
 struct SeedLimits {

@@ -25,8 +25,8 @@ std::string why_malformed(const Json& reply, std::string_view request, const Rep
   if (schema.field) {
     const Json* const value = find_ptr(reply, schema.field);
     if (!value) return fmt::format("field '{}' is missing", schema.field);
-    if (!schema.field_shape.matches(*value))
-      return fmt::format("field '{}' must be {}", schema.field, schema.field_shape.description);
+    if (!schema.field_type.matches(*value))
+      return fmt::format("field '{}' must be {}", schema.field, schema.field_type.description);
   }
   for (const auto& [name, value] : reply.items()) {
     const bool is_expected = name == "type" || name == "in_reply_to" || name == "msg_id" ||

@@ -45,29 +45,29 @@ class ClientPort {
 };
 
 /// A condition on a field of a reply.
-struct Shape {
+struct FieldType {
   const char* description;  ///< completes "must be ..."
   bool (*matches)(const Json&);
 };
 
-namespace shape {
-inline constexpr Shape any = {"any value", [](const Json&) { return true; }};
-inline constexpr Shape integer = {"an integer within 64 bits", is_int64};
+namespace json_type {
+inline constexpr FieldType any = {"any value", [](const Json&) { return true; }};
+inline constexpr FieldType integer = {"an integer within 64 bits", is_int64};
 /// As in Maelstrom, null counts as an empty list. Go programs send it.
-inline constexpr Shape list = {"a list",
-                               [](const Json& json) { return json.is_array() || json.is_null(); }};
-}  // namespace shape
+inline constexpr FieldType list = {
+    "a list", [](const Json& json) { return json.is_array() || json.is_null(); }};
+}  // namespace json_type
 
 template <bool (*matches)(const Json&)>
 bool is_list_of(const Json& json) {
-  return shape::list.matches(json) && std::all_of(json.begin(), json.end(), matches);
+  return json_type::list.matches(json) && std::all_of(json.begin(), json.end(), matches);
 }
 
 /// What a successful reply must look like. Its type must be the request's type with "_ok" appended.
 /// Besides `field`, it may have only in_reply_to and msg_id.
 struct ReplySchema {
   const char* field = nullptr;  ///< contains the result; null if there is none
-  Shape field_shape = shape::any;
+  FieldType field_type = json_type::any;
   bool allows_extra_fields = false;
   bool allows_any_reply = false;
 };

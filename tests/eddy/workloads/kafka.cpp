@@ -22,9 +22,9 @@ bool is_record(const Json& json) {
   return json.is_array() && json.size() == 2 && is_int64(json[0]);
 }
 
-constexpr Shape offsets_by_key = {"an object of keys and offsets, integers within 64 bits",
-                                  is_object_of<is_int64>};
-constexpr Shape records_by_key = {
+constexpr FieldType offsets_by_key = {"an object of keys and offsets, integers within 64 bits",
+                                      is_object_of<is_int64>};
+constexpr FieldType records_by_key = {
     "an object of keys and lists of [offset, message], offsets within 64 bits",
     is_object_of<is_list_of<is_record>>};
 
@@ -72,7 +72,7 @@ class KafkaClient {
     const Json& key = invocation.value.at(0).at(1);
     const Json& message = invocation.value.at(0).at(2);
     Json body = {{"type", "send"}, {"key", key}, {"msg", message}};
-    call(port, invocation, {std::move(body), {"offset", shape::integer}}, done,
+    call(port, invocation, {std::move(body), {"offset", json_type::integer}}, done,
          [=](const Json& reply) {
            const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
            done({OpType::ok, Json::array({sent})});

@@ -98,8 +98,8 @@ Client read_write_client(const Request& read, const Request& write, const char* 
   };
 }
 
-/// Returns the client of a set or a counter, whose reads return a value of this shape.
-Client add_client(const char* field, const Shape& value) {
+/// Returns the client of a set or a counter, whose reads return a value of this type.
+Client add_client(const char* field, const FieldType& value) {
   return read_write_client({{{"type", "read"}}, {"value", value}, OnError::always_info},
                            {{{"type", "add"}}, {}, OnError::always_info}, field);
 }
@@ -113,7 +113,7 @@ auto mixed_generator(const char* write) {
 
 Workload make_broadcast(const WorkloadOptions& options) {
   const Json topology = make_topology(options.topology, options.nodes);
-  const Request read = {{{"type", "read"}}, {"messages", shape::list}, OnError::always_fail};
+  const Request read = {{{"type", "read"}}, {"messages", json_type::list}, OnError::always_fail};
   return {.next = mixed_generator("broadcast"),
           .client = read_write_client(read, {.body = {{"type", "broadcast"}}}, "message"),
           .set_up = {{.body = {{"type", "topology"}, {"topology", topology}}}},
@@ -123,7 +123,7 @@ Workload make_broadcast(const WorkloadOptions& options) {
 /// Maelstrom does not mark its last reads as final.
 Workload make_g_set(const WorkloadOptions&) {
   return {.next = mixed_generator("add"),
-          .client = add_client("element", shape::list),
+          .client = add_client("element", json_type::list),
           .next_final = each_worker({{"read"}})};
 }
 
@@ -159,7 +159,7 @@ void use_large_deltas(Workload& workload) {
 
 Workload make_counter(Invocation (*next)(int, Random&), const WorkloadOptions& options) {
   Workload workload = {.next = next,
-                       .client = add_client("delta", shape::integer),
+                       .client = add_client("delta", json_type::integer),
                        .next_final = each_worker({{.f = "read", .final = true}})};
   if (options.strict) use_large_deltas(workload);
   return workload;

@@ -8,7 +8,7 @@ namespace {
 class KafkaReader {
  public:
   KafkaHistory read(const History& history) {
-    const std::vector<PairedOp> pairs = pair_ops(history);
+    const std::vector<OpAndPartner> pairs = pair_ops(history);
     std::unordered_map<const Op*, const KafkaOp*> ops;  // by completion
     for (const auto& [op, partner] : pairs) {
       if (op.process == nemesis_process) continue;

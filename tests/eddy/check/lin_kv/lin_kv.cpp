@@ -39,8 +39,8 @@ class KeyChecker {
       const LinearizabilityResult found = search();
       if (found.verdict == Verdict::invalid) return explain(found, result);
       if (found.verdict == Verdict::unknown)
-        throw CheckerError("too-many-orders", "too many operations were in flight at once");
-    } catch (const CheckerError& error) {
+        throw UncheckableHistory("too-many-orders", "too many operations were in flight at once");
+    } catch (const UncheckableHistory& error) {
       result.add(error.code,
                  Sentence("key {} cannot be checked: {}.", mention_key(key_), error.sentence),
                  Symptom::other, Severity::unknown);
@@ -77,17 +77,18 @@ class KeyChecker {
            reply.has_error("key-does-not-exist");
   }
 
-  /// Throws CheckerError where Maelstrom's checker throws.
+  /// Throws UncheckableHistory where Maelstrom's checker throws.
   void add_operation(const Op& op, const Op* other) {
     if (op.type != OpType::invoke) {
       if (op.type != OpType::info && !other)
-        throw CheckerError("no-invocation", client_of(op) + " ended an operation that never began");
+        throw UncheckableHistory("no-invocation",
+                                 client_of(op) + " ended an operation that never began");
       return;
     }
     if (crashed_processes_.contains(op.process))
-      throw CheckerError("process-reused", client_of(op) +
-                                               " continued after an operation on this "
-                                               "key whose outcome is unknown");
+      throw UncheckableHistory("process-reused", client_of(op) +
+                                                     " continued after an operation on this "
+                                                     "key whose outcome is unknown");
     if (other && found_no_value(*other)) {
       has_ignored_reply_ = true;
       if (strict_) {
@@ -99,8 +100,9 @@ class KeyChecker {
     }
     if (other && other->type == OpType::fail) {
       if (same_value(op.value, other->value)) return;
-      throw CheckerError("fail-value-differs", Sentence("{} began with {} and failed with {}",
-                                                        client_of(op), op.value, other->value));
+      throw UncheckableHistory(
+          "fail-value-differs",
+          Sentence("{} began with {} and failed with {}", client_of(op), op.value, other->value));
     }
     const bool has_end = other && other->type == OpType::ok;
     if (other && !has_end) crashed_processes_.insert(op.process);
@@ -117,11 +119,11 @@ class KeyChecker {
     if (op.f == "read") return {RegisterOp::Kind::read, values_.intern(value)};
     if (op.f == "write") return {RegisterOp::Kind::write, values_.intern(value)};
     if (op.f != "cas")
-      throw CheckerError("unknown-f",
-                         client_of(op) + " did something other than read, write or cas");
+      throw UncheckableHistory("unknown-f",
+                               client_of(op) + " did something other than read, write or cas");
     if (!value.is_array() && !value.is_null())
-      throw CheckerError("not-a-list", Sentence("{} did a cas of {}, which is not [from, to]",
-                                                client_of(op), value));
+      throw UncheckableHistory("not-a-list", Sentence("{} did a cas of {}, which is not [from, to]",
+                                                      client_of(op), value));
     const Json from = value.size() > 0 ? value[0] : Json();
     const Json to = value.size() > 1 ? value[1] : Json();
     return {RegisterOp::Kind::cas, values_.intern(to), values_.intern(from)};
@@ -196,7 +198,7 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
   }
   // Maelstrom's checker sorts the keys, and fails if they have no order.
   if (keys.size() == 1 && keys[0].key().is_object())
-    throw CheckerError("not-comparable", "an object as key has no order");
+    throw UncheckableHistory("not-comparable", "an object as key has no order");
   std::ranges::stable_sort(keys, [](const KeyChecker& a, const KeyChecker& b) {
     return compare_values(a.key(), b.key()) < 0;
   });
@@ -215,7 +217,7 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
 }
 
 /// A key that was written must still exist. The linearizability check covers its value.
-void check_final_keys(const FinalReads& reads, CheckResult& result) {
+void check_final_keys(const CrashHistory& reads, CheckResult& result) {
   std::map<Json, const Op*> writes;  // by key: the first
   for (const auto& [invocation, completion] : reads.main_phase)
     if (completion.f == "write") writes.emplace(completion.value[0], &completion);
@@ -238,7 +240,7 @@ Checker lin_kv_checker() {
           .operations = {"write", "cas"},
           .check = check_lin_kv,
           .keys_of = [](const Op& op) { return std::vector<Json>(1, key_of(op)); },
-          .check_final_reads = check_final_keys};
+          .check_after_crashes = check_final_keys};
 }
 
 }  // namespace eddy

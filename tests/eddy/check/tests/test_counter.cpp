@@ -19,7 +19,7 @@ CheckResult with_final_read(Script script, const Json& value) {
 std::string error_of(const Script& script, const Json& read) {
   try {
     with_final_read(script, read);
-  } catch (const CheckerError& error) {
+  } catch (const UncheckableHistory& error) {
     return error.code;
   }
   return "";

@@ -8,7 +8,7 @@ using glomers::operator""ms;
 TEST_CASE("operations are counted by how they ended") {
   Script script;
   script.invoke(0, "read").ok(0).invoke(0, "read").fail(0).invoke(0, "write").info(0);
-  const StatsByF stats =
+  const StatsByOperation stats =
       operation_stats(Checker(), script.invoke(1, "read").ok(1).fault("kill").history());
   REQUIRE(stats.size() == 2);
   CHECK(stats.at("read").ok == 2);

@@ -43,10 +43,10 @@ TEST_CASE("values are ordered as in Clojure") {
 }
 
 TEST_CASE("values of different types have no order, and neither have objects") {
-  CHECK_THROWS_AS(compare_values(1, "1"), CheckerError);
-  CHECK_THROWS_AS(compare_values(true, 1), CheckerError);
-  CHECK_THROWS_AS(compare_values(Json::object(), Json::object()), CheckerError);
-  CHECK_THROWS_AS(compare_values(Json::array({1, "a"}), Json::array({1, 2})), CheckerError);
+  CHECK_THROWS_AS(compare_values(1, "1"), UncheckableHistory);
+  CHECK_THROWS_AS(compare_values(true, 1), UncheckableHistory);
+  CHECK_THROWS_AS(compare_values(Json::object(), Json::object()), UncheckableHistory);
+  CHECK_THROWS_AS(compare_values(Json::array({1, "a"}), Json::array({1, 2})), UncheckableHistory);
 }
 
 TEST_CASE("all findings are counted, and the first ones listed") {

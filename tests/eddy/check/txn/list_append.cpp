@@ -14,7 +14,8 @@ namespace {
 
 using List = std::vector<int>;  ///< elements, as versions
 
-/// Throws CheckerError where Elle throws. `appended` collects the elements of all invocations.
+/// Throws UncheckableHistory where Elle throws. `appended` collects the elements of all
+/// invocations.
 MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, TxnHistory& history) {
   static const Json null;
   const Json& key = json[1];
@@ -22,19 +23,20 @@ MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, Tx
   if (json[0] == "append") {
     const int element = history.intern_version(key, value);
     if (op.type == OpType::invoke && !appended.insert(element).second)
-      throw CheckerError("duplicate-appends",
-                         Sentence("{} appended {} to key {}, which another append had already "
-                                  "done: elements must be unique",
-                                  client_of(op), value, key));
+      throw UncheckableHistory(
+          "duplicate-appends",
+          Sentence("{} appended {} to key {}, which another append had already "
+                   "done: elements must be unique",
+                   client_of(op), value, key));
     return {.is_write = true, .version = element};
   }
   if (json[0] != "r")
-    throw CheckerError(
+    throw UncheckableHistory(
         "unexpected-micro-op",
         Sentence("{} executed {}, which is neither r nor append", client_of(op), json));
   if (!value.is_null() && !value.is_array())
-    throw CheckerError("not-a-list", Sentence("{} read {} from key {}, which is not a list",
-                                              client_of(op), value, key));
+    throw UncheckableHistory("not-a-list", Sentence("{} read {} from key {}, which is not a list",
+                                                    client_of(op), value, key));
   MicroOp read = {.is_null = value.is_null(), .version = history.intern_version(key, nullptr)};
   for (const Json& element : value) read.elements.push_back(history.intern_version(key, element));
   if (!read.elements.empty()) read.version = read.elements.back();
@@ -44,7 +46,7 @@ MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, Tx
 TxnHistory read_append_txns(const History& history) {
   for (const Op& op : history)
     if (op.type == OpType::ok && op.value.is_null())
-      throw CheckerError("null-txn", client_of(op) + " got null instead of a transaction");
+      throw UncheckableHistory("null-txn", client_of(op) + " got null instead of a transaction");
   std::set<int> appended;
   TxnHistory result = read_txns(history, true, std::bind_front(read_list_op, std::ref(appended)));
   for (Txn& txn : result.txns) {
@@ -119,7 +121,7 @@ class ListChecker {
   }
 
   /// `dirty-update`: an ok transaction appended to a list that had an element of a failed one.
-  /// Throws CheckerError for an element that no transaction appended.
+  /// Throws UncheckableHistory for an element that no transaction appended.
   void find_dirty_updates() {
     std::map<int, const Txn*> writers;  // by element
     for (const Txn& txn : history_.txns)
@@ -129,7 +131,7 @@ class ListChecker {
       for (const int element : list) {
         const auto writer = writers.find(element);
         if (writer == writers.end())
-          throw CheckerError(
+          throw UncheckableHistory(
               "no-writer-of-element",
               Sentence("a list from key {} has {}, which no completed transaction appended",
                        history_.key_of(element), history_.value_of(element)));
@@ -271,7 +273,7 @@ Checker list_append_checker() {
   return {.name = "txn-list-append",
           .operations = {"txn"},
           .check = check_txn_list_append,
-          .answers = answers_txn,
+          .reply_matches = txn_reply_matches,
           .keys_of = keys_of_txn,
           .elements_of = list_elements};
 }

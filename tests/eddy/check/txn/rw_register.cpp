@@ -130,12 +130,13 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
   const VersionOrder order = order_register_versions(txns);
   for (int version = 0; version < std::ssize(txns.versions); ++version)
     if (order.writers[version].size() > 1 && !order.readers[version].empty())
-      throw CheckerError(
+      throw UncheckableHistory(
           "written-by-more-than-one-op",
           Sentence("several transactions wrote {} to key {}, so it is unclear whose write was read",
                    txns.value_of(version), txns.key_of(version)));
   if (has_mixed_key_types(txns))
-    throw CheckerError("mixed-key-types", "the keys of the history have different JSON types");
+    throw UncheckableHistory("mixed-key-types",
+                             "the keys of the history have different JSON types");
 
   CheckResult result;
   for (const Txn& txn : txns.successful) find_internal(txns, txn, result);
@@ -153,7 +154,7 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
 /// One node's accesses to one register.
 struct RegisterUse {
   std::map<Json, std::int64_t> last_seen;  ///< by value: the index of the completion
-  const OpPair* last_write = nullptr;
+  const Operation* last_write = nullptr;
   Json last_written;
 };
 
@@ -174,10 +175,10 @@ void find_overwrite(const Op& read, const Json& key, const Json& value,
 
 /// The final reads of a register must be equal. They must not return an overwritten value, or null
 /// if the register had a value.
-void check_final_registers(const FinalReads& reads, CheckResult& result) {
+void check_final_registers(const CrashHistory& reads, CheckResult& result) {
   std::map<Json, std::map<std::string, RegisterUse>> uses;  // by key and node
   std::map<Json, Sentence> proofs;                          // by key: evidence that it had a value
-  for (const OpPair& op : reads.main_phase)
+  for (const Operation& op : reads.main_phase)
     for (const Json& step : op.completion.value) {
       const Json& key = step[1];
       const Json& value = step[2];
@@ -257,9 +258,9 @@ Checker rw_register_checker() {
   return {.name = "txn-rw-register",
           .operations = {"txn"},
           .check = check_txn_rw_register,
-          .answers = answers_txn,
+          .reply_matches = txn_reply_matches,
           .keys_of = keys_of_txn,
-          .check_final_reads = check_final_registers,
+          .check_after_crashes = check_final_registers,
           .check_propagation = check_register_propagation};
 }
 

@@ -156,7 +156,7 @@ TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& 
   return result;
 }
 
-bool answers_txn(const Json& reply, const Json& request) {
+bool txn_reply_matches(const Json& reply, const Json& request) {
   const auto answers_step = [](const Json& got, const Json& asked) {
     if (!got.is_array() || !asked.is_array() || got.size() != 3 || asked.size() != 3) return false;
     return got[0] == asked[0] && got[1] == asked[1] && (got[0] == "r" || got[2] == asked[2]);

@@ -92,8 +92,8 @@ using ReadMicroOp = std::function<MicroOp(const Op& op, const Json& micro_op, Tx
 /// Throws OpError for a value that is not a list of micro-operations; null is an empty list.
 TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& read_micro_op);
 
-/// For Checker::answers: the reply may only fill in the results of reads.
-bool answers_txn(const Json& reply, const Json& request);
+/// For Checker::reply_matches: the reply may only fill in the results of reads.
+bool txn_reply_matches(const Json& reply, const Json& request);
 /// For Checker::keys_of.
 std::vector<Json> keys_of_txn(const Op& op);
 

@@ -10,7 +10,7 @@
 #include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
-#include "tests/eddy/report/table.hpp"
+#include "tests/eddy/report/suite_table.hpp"
 #include "tests/eddy/report/timeline.hpp"
 
 namespace fs = std::filesystem;

@@ -92,7 +92,7 @@ struct Recovery {
 Recovery recovery(const History& history, std::int64_t limit_ns) {
   const std::vector<FaultSpan> spans = fault_spans(history);
   Recovery result;
-  for (const PairedOp& paired : pair_ops(history)) {
+  for (const OpAndPartner& paired : pair_ops(history)) {
     const Op& op = paired.op;
     if (op.type != OpType::invoke || op.f == "crash") continue;
     const std::int64_t end_ns = op.time_ns + limit_ns;

@@ -11,7 +11,7 @@ using glomers::ErrorCode;
 namespace {
 
 /// An operation that consists of one request.
-struct Operation {
+struct ClientOperation {
   const char* workload;
   const char* f;
   const char* value;
@@ -22,7 +22,7 @@ struct Operation {
   OpType after_timeout;
 };
 
-constexpr Operation client_operations[] = {
+constexpr ClientOperation client_operations[] = {
     {"echo", "echo", R"("hi")", R"({"type":"echo","echo":"hi"})",
      R"({"type":"echo_ok","echo":"hi"})", R"({"type":"echo_ok","echo":"hi"})", OpType::fail,
      OpType::info},
@@ -62,11 +62,11 @@ constexpr Operation client_operations[] = {
     {"lin-kv", "cas", "[3,[4,2]]", R"({"type":"cas","key":3,"from":4,"to":2})",
      R"({"type":"cas_ok"})", "[3,[4,2]]", OpType::fail, OpType::info}};
 
-Client client_of(const Operation& operation) {
+Client client_of(const ClientOperation& operation) {
   return find_workload(operation.workload).make({.nodes = {"n0"}, .worker_count = 2}).client;
 }
 
-Completion end_of(const Operation& operation, FakePort& port) {
+Completion end_of(const ClientOperation& operation, FakePort& port) {
   return run(client_of(operation), port, {operation.f, Json::parse(operation.value)});
 }
 
@@ -82,7 +82,7 @@ std::string schema_error(const char* reply, const ReplySchema& schema) {
 }  // namespace
 
 TEST_CASE("an operation sends its request and records the reply") {
-  for (const Operation& operation : client_operations) {
+  for (const ClientOperation& operation : client_operations) {
     CAPTURE(operation.workload, operation.f);
     FakePort port;
     port.reply(Json::parse(operation.reply));
@@ -94,7 +94,7 @@ TEST_CASE("an operation sends its request and records the reply") {
 }
 
 TEST_CASE("an operation fails after a definite error, and is indefinite after a timeout") {
-  for (const Operation& operation : client_operations) {
+  for (const ClientOperation& operation : client_operations) {
     CAPTURE(operation.workload, operation.f);
     const auto end = [&](ErrorCode code) {
       FakePort port;
@@ -112,7 +112,7 @@ TEST_CASE("an operation fails after a definite error, and is indefinite after a 
 }
 
 TEST_CASE("a malformed reply ends any operation as info") {
-  for (const Operation& operation : client_operations) {
+  for (const ClientOperation& operation : client_operations) {
     CAPTURE(operation.workload, operation.f);
     FakePort port;
     Json reply = Json::parse(operation.reply);
@@ -125,7 +125,7 @@ TEST_CASE("a malformed reply ends any operation as info") {
 }
 
 TEST_CASE("a malformed reply is reported with what was expected") {
-  const ReplySchema schema = {"value", shape::integer};
+  const ReplySchema schema = {"value", json_type::integer};
   CHECK(schema_error(R"({"type":"read_ok","value":3,"msg_id":1,"in_reply_to":2})", schema) == "");
   CHECK(schema_error(R"({"type":"add_ok","value":3})", schema) ==
         R"(malformed reply: type must be "read_ok", got {"type":"add_ok","value":3})");

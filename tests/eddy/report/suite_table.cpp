@@ -1,4 +1,4 @@
-#include "tests/eddy/report/table.hpp"
+#include "tests/eddy/report/suite_table.hpp"
 
 #include <fmt/format.h>
 
