@@ -68,13 +68,13 @@ TEST_CASE("any options are refused, or describe a test that can be repeated") {
         given += " --" + flag.name + " '" + word + "'";
         flag.set(word);
       }
-      validate(test);
+      validate(resolve(test));
     } catch (const std::invalid_argument&) {
       continue;
     }
     ++accepted;
     INFO(given);
-    REQUIRE_NOTHROW(to_json(test).dump());
+    REQUIRE_NOTHROW(to_json(resolve(test)).dump());
     TestOptions again;
     const std::vector<Flag> others = test_flags(again);
     for (std::size_t j = 0; j < options.size(); ++j) {

@@ -69,8 +69,8 @@ Hunt parse(const std::string& scenario) {
 /// What is wrong in the first seed that fails; empty if none does.
 std::string sweep(Hunt hunt) {
   for (hunt.test.seed = 1; hunt.test.seed <= hunt.seeds; ++hunt.test.seed) {
-    const eddy::Trial trial =
-        eddy::run_trial(eddy::SeedTests{hunt.test, hunt.kind}.test_for_seed(hunt.test.seed));
+    const eddy::Trial trial = eddy::run_trial(
+        eddy::SeedTests{eddy::resolve(hunt.test), hunt.kind}.test_for_seed(hunt.test.seed));
     const eddy::Results& results = trial.results;
     std::set<std::string> anomalies = results.anomalies();
     if (trial.traffic.messages_per_operation() > hunt.max_messages) anomalies.insert("messages");
@@ -83,7 +83,8 @@ std::string sweep(Hunt hunt) {
 
 /// The same for all schedules.
 std::string explore(const Hunt& hunt) {
-  const eddy::ExploredTest test = {hunt.test, eddy::parse_script(hunt.test, hunt.script),
+  const eddy::Test base = eddy::resolve(hunt.test);
+  const eddy::ExploredTest test = {base, eddy::parse_script(base, hunt.script),
                                    glomers::from_ms(hunt.long_fault_ms)};
   const eddy::Exploration found = eddy::explore(test, {.deviations = hunt.deviations});
   if (!found.failure) return "";

@@ -1,5 +1,6 @@
 #include "tests/eddy/check/faults.hpp"
 
+#include <algorithm>
 #include <stdexcept>
 
 namespace eddy {
@@ -59,20 +60,30 @@ const std::vector<FaultKind>& fault_kinds() {
 
 }  // namespace
 
-Strings fault_names() {
-  Strings names;
-  for (const FaultKind& kind : fault_kinds()) names.push_back(kind.name);
-  return names;
-}
-
 const FaultKind& fault_kind(FaultId id) {
   return fault_kinds()[static_cast<std::size_t>(id)];
 }
 
-const FaultKind& fault_kind(const std::string& name) {
-  for (const FaultKind& kind : fault_kinds())
-    if (kind.name == name) return kind;
-  throw std::invalid_argument(fmt::format("no fault '{}'", name));
+Faults all_faults() {
+  Faults faults;
+  for (const FaultKind& kind : fault_kinds()) faults.push_back(kind.id);
+  return faults;
+}
+
+Strings fault_names(const Faults& faults) {
+  Strings names;
+  for (const FaultId id : faults) names.push_back(fault_kind(id).name);
+  return names;
+}
+
+Faults faults_named(const Strings& names) {
+  Faults faults;
+  for (const std::string& name : names) {
+    const auto kind = std::ranges::find(fault_kinds(), name, &FaultKind::name);
+    if (kind == fault_kinds().end()) throw std::invalid_argument("no fault '" + name + "'");
+    faults.push_back(kind->id);
+  }
+  return faults;
 }
 
 const FaultKind* fault_begun_by(const Op& op) {
@@ -81,9 +92,9 @@ const FaultKind* fault_begun_by(const Op& op) {
   return nullptr;
 }
 
-Strings faults_with(FaultKind::Trait trait, Strings names) {
-  std::erase_if(names, [&](const std::string& name) { return !fault_kind(name).has(trait); });
-  return names;
+Faults faults_with(FaultKind::Trait trait, Faults faults) {
+  std::erase_if(faults, [&](FaultId id) { return !fault_kind(id).has(trait); });
+  return faults;
 }
 
 std::string FaultSpan::effect_on(const std::string& node) const {

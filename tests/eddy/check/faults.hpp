@@ -38,6 +38,8 @@ enum class FaultId {
   crash_stop,
 };
 
+using Faults = std::vector<FaultId>;
+
 /// A kind of fault, and how a history records it.
 struct FaultKind {
   enum Trait {
@@ -59,18 +61,20 @@ struct FaultKind {
   bool has(Trait trait) const { return (traits & trait) != 0; }
 };
 
-/// Returns the names of all faults, in the order in which --help lists them.
-Strings fault_names();
-
 const FaultKind& fault_kind(FaultId id);
-/// Throws std::invalid_argument if the name is unknown.
-const FaultKind& fault_kind(const std::string& name);
+
+/// Returns all faults, in the order in which --help lists them.
+Faults all_faults();
+
+Strings fault_names(const Faults& faults = all_faults());
+/// Throws std::invalid_argument if a name is unknown.
+Faults faults_named(const Strings& names);
 
 /// Returns the kind of fault that the op starts, or null.
 const FaultKind* fault_begun_by(const Op& op);
 
-/// Returns the named faults that have the trait.
-Strings faults_with(FaultKind::Trait trait, Strings names);
+/// Returns those of the faults that have the trait.
+Faults faults_with(FaultKind::Trait trait, Faults faults);
 
 /// One occurrence of a fault.
 struct FaultSpan {

@@ -26,12 +26,11 @@ TestOptions explore_defaults() {
 /// Returns the command line that reproduces this schedule.
 std::string schedule_command(const ExploredTest& test, const Schedule& schedule) {
   TestOptions defaults = explore_defaults();
-  defaults.time_limit_s = test.options.time_limit_s;  // this is the window
-  return command_line(
-      test.options, "explore", defaults,
-      fmt::format("--window {} --long-fault {} --script {} --schedule {}",
-                  std::lround(1000 * test.options.time_limit_s), test.long_fault / 1ms,
-                  shell_quote(to_string(test.options, test.script)), to_string(schedule)));
+  defaults.time_limit_s = test.time_limit_s;  // this is the window
+  return command_line(test, "explore", defaults,
+                      fmt::format("--window {} --long-fault {} --script {} --schedule {}",
+                                  std::lround(1000 * test.time_limit_s), test.long_fault / 1ms,
+                                  shell_quote(to_string(test, test.script)), to_string(schedule)));
 }
 
 /// "1 schedule", "2 schedules"
@@ -63,10 +62,10 @@ int show_schedule(const ExploredTest& test, const Schedule& schedule, const std:
   std::cout << "schedule    " << to_string(schedule) << '\n';
   for (const std::string sentence : job.value) std::cout << "  - " << sentence << '\n';
   DriverLog log;
-  return run_and_show(test.options, {.store = store,
-                                     .no_shrink = true,
-                                     .command = schedule_command(test, schedule),
-                                     .driver = make_driver(test, schedule, log)});
+  return run_and_show(test, {.store = store,
+                             .no_shrink = true,
+                             .command = schedule_command(test, schedule),
+                             .driver = make_driver(test, schedule, log)});
 }
 
 /// Explores the test, and shows the smallest failure. Returns the exit status.
@@ -75,7 +74,7 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
   options.on_progress = progress.callback();
   const Exploration found = explore(test, options);
   progress.clear();
-  std::cout << "script      " << to_string(test.options, test.script) << '\n';
+  std::cout << "script      " << to_string(test, test.script) << '\n';
   for (const Level& level : found.levels) std::cout << to_string(level) << '\n';
   print_notes(found.notes);
   std::cout << format_conclusion(found) << std::endl;
@@ -101,7 +100,7 @@ int explore_command(const Arguments& args) {
                            "crash-tolerance", "strict", "consistency-models"});
   const std::vector<Flag> own = {
       with_choices({"nemesis", "FAULT,...", &options.faults, "faults that schedules may contain"},
-                   explorable_faults()),
+                   fault_names(explorable_faults())),
       {"seed", "N", &options.seed, "seed for the script and the nodes", 0, 0x1p64},
       {"operations", "N", &operations, "number of operations to generate", 1, 1000},
       {"script", "SCRIPT", &script, "operations to run instead: 'n0 add 1; wait 500; n1 read'"},
@@ -115,15 +114,12 @@ int explore_command(const Arguments& args) {
   require(given.contains("workload"), "--workload is missing");
   require(!given.contains("script") || !given.contains("operations"),
           "--script and --operations exclude each other");
-  require(options.node_count > 1 || !contains(options.faults, "partition"),
+  require(options.node_count > 1 || !options.has_fault(FaultId::partition),
           "--nemesis partition cannot take effect with a single node");
   options.time_limit_s = window_ms / 1000;
   options.node_arguments = args.node_args;
-  finish_options(options, given);
-  const ExploredTest test = {
-      options,
-      script.empty() ? generate_script(options, operations) : parse_script(options, script),
-      glomers::from_ms(long_fault_ms)};
+  ExploredTest test = {finish_options(options, given), {}, glomers::from_ms(long_fault_ms)};
+  test.script = script.empty() ? generate_script(test, operations) : parse_script(test, script);
   Time waits{0};
   for (const ScriptedOperation& operation : test.script) waits += operation.wait;
   require(waits < options.time_limit(),

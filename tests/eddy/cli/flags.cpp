@@ -76,6 +76,10 @@ void parse(const Flag& flag, const std::string& text, T& value) {
       require(std::ranges::count(value, value.back()) == 1,
               fmt::format("'{}' is given twice", value.back()));
     }
+  } else if constexpr (std::is_same_v<T, Faults>) {
+    Strings names;
+    parse(flag, text, names);
+    value = faults_named(names);
   } else if constexpr (std::is_same_v<T, std::optional<OperationNumbers>>) {
     value = parse_ranges(flag, text);
   } else if constexpr (std::is_same_v<T, std::optional<double>>) {
@@ -104,6 +108,8 @@ Json Flag::value() const {
     else if constexpr (std::is_same_v<T, std::optional<glomers::CrashTolerance>>)
       return *value ? Json(*value == glomers::CrashTolerance::durable ? "durable" : "survivors")
                     : Json();
+    else if constexpr (std::is_same_v<T, Faults>)
+      return fault_names(*value);
     else if constexpr (std::is_enum_v<T>)
       return choices.at(static_cast<std::size_t>(*value));
     else

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "tests/eddy/check/checker.hpp"
-#include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
@@ -73,36 +72,38 @@ std::vector<Flag> test_flags(TestOptions& test, const Strings& names) {
   return options;
 }
 
-void finish_options(TestOptions& options, const std::set<std::string>& given) {
-  validate(options);
+Test finish_options(const TestOptions& options, const std::set<std::string>& given) {
+  Test test = resolve(options);
+  validate(test);
   for (const std::string fault : {"loss", "duplicate"})
-    require(!given.contains("p-" + fault) || contains(options.faults, fault),
+    require(!given.contains("p-" + fault) || contains(fault_names(test.faults), fault),
             fmt::format("--p-{0} needs --nemesis {0}", fault));
   const auto note_unless = [&](const char* name, bool has_effect, const std::string& why) {
     if (given.contains(name) && !has_effect)
-      options.notes.push_back(fmt::format("--{} does nothing {}", name, why));
+      test.notes.push_back(fmt::format("--{} does nothing {}", name, why));
   };
-  const WorkloadSpec& spec = find_workload(options.workload);
-  const std::string in_workload = "in the workload " + workload_name(options);
+  const WorkloadSpec& spec = *test.spec;
+  const std::string in_workload = "in the workload " + test.spec->checker.name;
   note_unless("topology", spec.has_topology, in_workload);
   for (const char* name : {"key-count", "max-writes-per-key"})
     note_unless(name, spec.has_keys, in_workload);
   for (const char* name : {"max-txn-length", "consistency-models"})
     note_unless(name, spec.has_transactions, in_workload);
-  note_unless("nemesis-interval", !options.faults.empty(), "without --nemesis");
-  note_unless("latency-dist", options.latency_ms > 0, "without --latency");
+  note_unless("nemesis-interval", !test.faults.empty(), "without --nemesis");
+  note_unless("latency-dist", test.latency_ms > 0, "without --latency");
   for (const char* name : {"nodes", "node", "nodes-file"})
     note_unless(name, !given.contains("node-count"), "with --node-count, as in Maelstrom");
+  return test;
 }
 
-Json to_json(TestOptions options) {
-  Json json = {{"node-arguments", options.node_arguments}};
-  for (const Flag& flag : test_flags(options))
+Json to_json(Test test) {
+  Json json = {{"node-arguments", test.node_arguments}};
+  for (const Flag& flag : test_flags(test))
     if (Json value = flag.value(); !value.is_null()) json[flag.name] = std::move(value);
-  json["workload"] = workload_name(options);
-  json["bin"] = program_path(options);
-  json["concurrency"] = worker_count(options);
-  json["nodes"] = node_ids(options);
+  json["workload"] = test.spec->checker.name;
+  json["bin"] = test.program;
+  json["concurrency"] = test.worker_count;
+  json["nodes"] = test.nodes;
   return json;
 }
 
@@ -113,10 +114,10 @@ std::string command_line(TestOptions options, const std::string& command, TestOp
   defaults.workload = options.workload;
   defaults.seed = options.seed;
   // A smaller test may have lost a fault, whose option would then be rejected.
-  if (!contains(options.faults, "loss")) options.p_loss = defaults.p_loss;
-  if (!contains(options.faults, "duplicate")) options.p_duplicate = defaults.p_duplicate;
+  if (!options.has_fault(FaultId::loss)) options.p_loss = defaults.p_loss;
+  if (!options.has_fault(FaultId::duplicate)) options.p_duplicate = defaults.p_duplicate;
   if (!options.node_names.empty()) {
-    options.node_names = node_ids(options);
+    options.node_names.resize(static_cast<std::size_t>(options.node_count));
     options.node_count = defaults.node_count;  // --node-count would override the names
   }
   const std::vector<Flag> flags = test_flags(options), usual = test_flags(defaults);

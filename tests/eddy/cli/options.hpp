@@ -17,11 +17,11 @@ std::vector<Flag> test_flags(TestOptions& test);
 /// Returns only the named flags.
 std::vector<Flag> test_flags(TestOptions& test, const Strings& names);
 
-/// Validates the options. One that was `given` but has no effect is a UsageError if it is eddy's
-/// own, and gets a note if it is Maelstrom's, whose command lines must keep working.
-void finish_options(TestOptions& options, const std::set<std::string>& given);
+/// Resolves and validates the options. One that was `given` but has no effect is a UsageError if it
+/// is eddy's own, and gets a note if it is Maelstrom's, whose command lines must keep working.
+Test finish_options(const TestOptions& options, const std::set<std::string>& given);
 
-Json to_json(TestOptions options);
+Json to_json(Test test);
 
 /// Returns the shell command that reproduces the test. It has the options that differ from the
 /// command's `defaults`, then the command's own (`more`), and then the node's arguments.

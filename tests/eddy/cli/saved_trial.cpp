@@ -20,7 +20,7 @@ namespace eddy {
 namespace {
 
 /// Implements --log-net-send and --log-net-recv. Times are relative to `origin`.
-void log_network_event(const TestOptions& test, const NetworkEvent& event, Time origin) {
+void log_network_event(const Test& test, const NetworkEvent& event, Time origin) {
   const bool sent = event.kind == NetworkEvent::Kind::sent;
   if (sent ? !test.log_net_send : !test.log_net_recv) return;
   const char* what = sent ? "send" : event.kind == NetworkEvent::Kind::lost ? "lost" : "recv";
@@ -31,7 +31,7 @@ void log_network_event(const TestOptions& test, const NetworkEvent& event, Time 
 /// A trial, and the directory that has its files.
 class SavedTrial {
  public:
-  SavedTrial(const TestOptions& test, const SaveOptions& options, Store& store,
+  SavedTrial(const Test& test, const SaveOptions& options, Store& store,
              std::filesystem::path directory)
       : test_(test), options_(options), store_(store), directory_(std::move(directory)) {
     if (options_.command.empty()) options_.command = command_line(test);
@@ -136,7 +136,7 @@ class SavedTrial {
 
   /// Shrinks the test, then saves and shows the result. Returns false if it no longer fails.
   bool show_smallest() {
-    TestOptions test = shrink(trial_, ProgressLine().callback());
+    Test test = resolve(shrink(trial_, ProgressLine().callback()));
     test.log_stderr = test.log_net_send = test.log_net_recv = false;
     const bool was_interrupted = clear_interrupt();
     SavedTrial smallest(test, {}, store_, directory_ / "smallest");
@@ -151,13 +151,14 @@ class SavedTrial {
               << failure_summary(smallest.trial_.results) << '\n';
     if (test.targeted && !was_interrupted)
       std::cout << "faults      "
-                << (test.faults.empty() ? "none are needed" : "it needs " + join(test.faults, ", "))
+                << (test.faults.empty() ? "none are needed"
+                                        : "it needs " + join(fault_names(test.faults), ", "))
                 << '\n';
     smallest.show_details();
     return true;
   }
 
-  const TestOptions& test_;
+  const Test& test_;
   SaveOptions options_;
   Store& store_;
   std::filesystem::path directory_;
@@ -167,8 +168,8 @@ class SavedTrial {
 
 }  // namespace
 
-int run_and_show(const TestOptions& test, const SaveOptions& options) {
-  Store store(options.store, workload_name(test));
+int run_and_show(const Test& test, const SaveOptions& options) {
+  Store store(options.store, test.spec->checker.name);
   SavedTrial saved(test, options, store, store.directory());
   const auto run = [&] {
     saved.run();

@@ -18,6 +18,6 @@ struct SaveOptions {
 
 /// Runs the test, saves it in a new directory of the store, shows it, and returns the exit status.
 /// If it fails and can be shrunk, also saves and shows the smallest failing test, in `smallest/`.
-int run_and_show(const TestOptions& test, const SaveOptions& options);
+int run_and_show(const Test& test, const SaveOptions& options);
 
 }  // namespace eddy

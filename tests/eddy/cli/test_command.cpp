@@ -32,11 +32,11 @@ void print_coverage(const SeedResults& results) {
   std::cout << fmt::format("covered     {:.0f} s of load, {} operations\n", results.load_s,
                            results.operations);
   Strings counts, untried;
-  for (const std::string& fault : fault_names()) {
+  for (const FaultId fault : all_faults()) {
     if (results.faults.contains(fault))
-      counts.push_back(fmt::format("{} {}", results.faults.at(fault), fault));
+      counts.push_back(fmt::format("{} {}", results.faults.at(fault), fault_kind(fault).name));
     else
-      untried.push_back(fault);
+      untried.push_back(fault_kind(fault).name);
   }
   if (!counts.empty()) std::cout << "faults      " << join(counts, ", ") << '\n';
   if (!untried.empty()) std::cout << "not tried   " << join(untried, ", ") << '\n';
@@ -45,7 +45,7 @@ void print_coverage(const SeedResults& results) {
 /// Runs a sweep or fuzzes, and shows the first seed that fails. Returns the exit status.
 int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOptions& save) {
   constexpr std::size_t max_listed_failures = 20;
-  const TestOptions& base = tests.base;
+  const Test& base = tests.base;
   const SeedResults results = search_seeds(tests, limits, ProgressLine().callback());
 
   std::cout << fmt::format("tests       {} passed, {} inconclusive, {} failed, from seed {} on{}\n",
@@ -53,7 +53,7 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOption
                            base.seed, results.interrupted ? " (interrupted)" : "");
   if (results.failed.empty() && results.passed > 0) {
     print_coverage(results);
-    if (find_workload(base.workload).has_transactions)
+    if (base.spec->has_transactions)
       std::cout << "checked     " << join(base.consistency_models, ", ") << '\n';
   }
   if (!results.inconclusive.empty())
@@ -87,26 +87,26 @@ void read_node_names(const std::string& file, Strings& names) {
 }
 
 /// Replaces the word "default" with the default faults, and sorts the list as --help does.
-Strings expand_faults(const Strings& given) {
+Faults expand_faults(const Strings& given) {
   Strings faults = fault_names();
   std::erase_if(faults, [&](const std::string& fault) {
     return !contains(given, fault) &&
            !(contains(given, "default") && contains(default_fuzz_faults, fault));
   });
-  return faults;
+  return faults_named(faults);
 }
 
 /// Returns the model that the node declares, or else the workload's default.
-Strings default_fuzz_models(const TestOptions& test) {
-  const auto declared = declared_guarantees(test);
+Strings default_fuzz_models(const Test& test) {
+  const auto& declared = test.declared;
   if (declared && !declared->consistency_model.empty()) return {declared->consistency_model};
-  return {find_workload(test.workload).default_model};
+  return {test.spec->default_model};
 }
 
 }  // namespace
 
 int test_command(const Arguments& args) {
-  TestOptions test;
+  TestOptions options;
   SaveOptions save;
   SeedLimits limits = {.processes = processor_count()};
   std::string nodes_file;
@@ -114,7 +114,7 @@ int test_command(const Arguments& args) {
   const std::vector<Flag> own = {
       {.name = "node",
        .value_name = "NAME",
-       .variable = &test.node_names,
+       .variable = &options.node_names,
        .help = "name of a node; may be repeated",
        .letter = 'n'},
       {"nodes-file", "FILE", &nodes_file, "file with one node name per line"},
@@ -130,27 +130,29 @@ int test_command(const Arguments& args) {
   for (const char* name :
        {"no-ssh", "logging-json", "leave-db-running", "strict-host-key-checking"})
     ignored.push_back({name, "", &is_set, ""});
-  const auto given = args.parse({test_flags(test), own, common_flags(limits, save), ignored});
+  const auto given = args.parse({test_flags(options), own, common_flags(limits, save), ignored});
 
-  if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000;
-  if (!nodes_file.empty()) read_node_names(nodes_file, test.node_names);
-  if (given.contains("node-count")) test.node_names.clear();  // as in Maelstrom
-  if (!test.node_names.empty()) test.node_count = static_cast<int>(test.node_names.size());
-  test.node_arguments = args.node_args;
+  if (!given.contains("seed")) options.seed = std::random_device()() % 1'000'000;
+  if (!nodes_file.empty()) read_node_names(nodes_file, options.node_names);
+  if (given.contains("node-count")) options.node_names.clear();  // as in Maelstrom
+  if (!options.node_names.empty()) options.node_count = static_cast<int>(options.node_names.size());
+  options.node_arguments = args.node_args;
   for (const Flag& flag : ignored)
     if (given.contains(flag.name))
-      test.notes.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
+      options.notes.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
 
   const bool has_seeds = given.contains("seeds");
-  require(!has_seeds || test.simulate, "--seeds needs --simulate");
+  require(!has_seeds || options.simulate, "--seeds needs --simulate");
   require(!has_seeds || !given.contains("test-count"),
           "--seeds and --test-count exclude each other");
   require(has_seeds || !limits.keep_going, "--keep-going needs --seeds");
   require(has_seeds || !given.contains("jobs"), "--jobs needs --seeds");
-  require(limits.seeds - 1 <= UINT64_MAX - test.seed, "--seed is too high for this many --seeds");
-  require(limits.seeds == 1 || !(test.log_net_send || test.log_net_recv || test.log_stderr),
-          "the --log-... options cannot be combined with --seeds");
-  finish_options(test, given);
+  require(limits.seeds - 1 <= UINT64_MAX - options.seed,
+          "--seed is too high for this many --seeds");
+  require(
+      limits.seeds == 1 || !(options.log_net_send || options.log_net_recv || options.log_stderr),
+      "the --log-... options cannot be combined with --seeds");
+  Test test = finish_options(options, given);
 
   catch_interrupts();
   if (limits.seeds > 1) return run_seeds({test}, limits, save);
@@ -162,48 +164,49 @@ int test_command(const Arguments& args) {
 }
 
 int fuzz_command(const Arguments& args) {
-  SeedTests tests = {{}, SearchKind::fuzz};
-  TestOptions& test = tests.base;
-  test.workload = "";  // required
-  test.faults = {"default"};
-  test.consistency_models.clear();
+  TestOptions options;
+  options.workload = "";  // required
+  Strings named = {"default"};
+  int node_count = 0;
+  options.consistency_models.clear();
   SaveOptions save;
   SeedLimits limits = {.seeds = 0, .processes = processor_count(), .time_s = 60};
   Strings faults = fault_names();
   faults.insert(faults.begin(), "default");
   std::vector<Flag> shared =
-      test_flags(test, {"workload", "bin", "crash-tolerance", "consistency-models"});
+      test_flags(options, {"workload", "bin", "crash-tolerance", "consistency-models"});
   shared.back().help =
       "models that transactions must satisfy (default: what the node declares, or else "
       "read-committed for txn-rw-register and strict-serializable for txn-list-append)";
   const std::string nemesis_help = "faults that the node should survive. `default` means " +
                                    join(default_fuzz_faults, ", ") + ". Values";
   const std::vector<Flag> own = {
-      with_choices({"nemesis", "FAULT,...", &test.faults, nemesis_help}, faults),
+      with_choices({"nemesis", "FAULT,...", &named, nemesis_help}, faults),
       {"time", "SECONDS", &limits.time_s, "time to search; --seeds disables the default", 0.001},
       {"seeds", "N", &limits.seeds, "stop after this many tests", 1},
-      {"seed", "N", &test.seed, "seed of the first test (default: random)", 0, 0x1p63},
-      {"node-count", "N", &tests.node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
+      {"seed", "N", &options.seed, "seed of the first test (default: random)", 0, 0x1p63},
+      {"node-count", "N", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
   const auto given = args.parse({shared, own, common_flags(limits, save)});
 
   require(given.contains("workload"), "--workload is missing");
-  if (!given.contains("seed")) test.seed = std::random_device()() % 1'000'000'000;
+  if (!given.contains("seed")) options.seed = std::random_device()() % 1'000'000'000;
   if (given.contains("seeds") && !given.contains("time")) limits.time_s = 0;
   if (!given.contains("seeds")) limits.seeds = UINT32_MAX;
-  if (tests.node_count > 0) test.node_count = tests.node_count;
-  test.simulate = test.strict = true;
-  test.node_arguments = args.node_args;
-  const Strings named = test.faults;
-  test.faults = expand_faults(named);
-  if (tests.node_count == 1)
-    for (const std::string& fault : faults_with(FaultKind::between_nodes, test.faults)) {
-      require(!contains(named, fault), "--nemesis " + fault + " needs at least two nodes");
-      std::erase(test.faults, fault);
+  if (node_count > 0) options.node_count = node_count;
+  options.simulate = options.strict = true;
+  options.node_arguments = args.node_args;
+  options.faults = expand_faults(named);
+  if (node_count == 1)
+    for (const FaultId fault : faults_with(FaultKind::between_nodes, options.faults)) {
+      const std::string& name = fault_kind(fault).name;
+      require(!contains(named, name), "--nemesis " + name + " needs at least two nodes");
+      std::erase(options.faults, fault);
     }
-  if (test.consistency_models.empty()) test.consistency_models = default_fuzz_models(test);
-  require(!test.crash_tolerance || !faults_with(FaultKind::kills, test.faults).empty(),
+  if (options.consistency_models.empty())
+    options.consistency_models = default_fuzz_models(resolve(options));
+  require(!options.crash_tolerance || options.has_fault(FaultKind::kills),
           "--crash-tolerance needs a fault that kills nodes, as in --nemesis default,kill");
-  finish_options(test, given);
+  const SeedTests tests = {finish_options(options, given), SearchKind::fuzz, node_count};
 
   catch_interrupts();
   return run_seeds(tests, limits, save);

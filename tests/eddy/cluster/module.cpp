@@ -78,7 +78,7 @@ const Module* find_module(const std::string& bin) {
   static std::map<std::string, Module> modules;
   if (modules.contains(bin)) return &modules.at(bin);
   const std::string path = module_path(bin);
-  if (!fs::exists(path)) return nullptr;
+  if (std::error_code error; !fs::exists(path, error)) return nullptr;
   Module found;
   std::ostringstream contents;
   contents << std::ifstream(path, std::ios::binary).rdbuf();

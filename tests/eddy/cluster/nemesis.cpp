@@ -25,9 +25,9 @@ bool can_inject(const FaultKind& kind, const Cluster& cluster) {
 
 }  // namespace
 
-void Nemesis::start(const Strings& faults) {
-  for (const std::string& name : faults) {
-    const FaultKind& kind = fault_kind(name);
+void Nemesis::start(const Faults& faults) {
+  for (const FaultId id : faults) {
+    const FaultKind& kind = fault_kind(id);
     std::size_t count =
         kind.has(FaultKind::permanent) ? max_crashes(context_.cluster.ids().size()) : 1;
     if (count > 1) count = 1 + random_.below(count);
@@ -72,12 +72,12 @@ void Nemesis::toggle(ScheduledFault& fault) {
   }
 }
 
-void TargetedNemesis::start(const Strings& faults) {
+void TargetedNemesis::start(const Faults& faults) {
   std::uint64_t seed = seed_;
-  for (const std::string& name : fault_names()) {
+  for (const FaultId id : all_faults()) {
     ++seed;
-    if (!contains(faults, name) || fault_kind(name).has(FaultKind::permanent)) continue;
-    TargetedFault& fault = faults_.emplace_back(TargetedFault{fault_kind(name), Random(seed)});
+    if (!contains(faults, id) || fault_kind(id).has(FaultKind::permanent)) continue;
+    TargetedFault& fault = faults_.emplace_back(TargetedFault{fault_kind(id), Random(seed)});
     fault.max_novel_wait = 2 * static_cast<int>(fault.random.below(3)) * context_.interval;
     wait(fault);
   }

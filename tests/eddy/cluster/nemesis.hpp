@@ -18,7 +18,7 @@ class Nemesis {
   /// The time between two changes of a fault is uniform between 0 and twice the interval.
   Nemesis(const FaultContext& context, Random random) : context_(context), random_(random) {}
 
-  void start(const Strings& faults);
+  void start(const Faults& faults);
   /// Injects the remaining permanent faults, and leaves the others as they are until stop().
   void suspend();
   /// Heals all faults that are not permanent.
@@ -56,7 +56,7 @@ class TargetedNemesis {
       : context_(context), seed_(random.next()) {}
 
   /// Ignores permanent faults, which Nemesis injects.
-  void start(const Strings& faults);
+  void start(const Faults& faults);
   /// From now on, faults do not wait for messages from nodes that talk only to clients and
   /// services, so that removing an operation does not move them.
   void ignore_load() { ignores_load_ = true; }

@@ -286,7 +286,7 @@ void add_last_message(const MessageLog& log, Results& results) {
 void add_causes(const MessageLog& log, Trial& trial) {
   if (!trial.results.error.empty()) return add_last_message(log, trial.results);
   std::vector<Explanation>& explanations = trial.results.explanations;
-  const Strings all_nodes = node_ids(trial.options);
+  const Strings& all_nodes = trial.test.nodes;
   explain_no_traffic(all_nodes, trial.traffic, trial.results);
   explain_timeouts(trial);
 

@@ -49,7 +49,7 @@ std::string format_summary(const Trial& trial) {
   if (!results.passed()) return verdict_lines(results);  // the metrics are in the report
   const Traffic& traffic = trial.traffic;
   std::string lines;
-  if (const double rate = trial.options.rate; rate > 0)
+  if (const double rate = trial.test.rate; rate > 0)
     lines = fmt::format("rate        {:.2f} of {:.2f} operations per second\n", trial.rate(), rate);
   lines += fmt::format("messages    {} in all, {} between servers, {:.2f} per operation\n",
                        traffic.client_messages + traffic.server_messages, traffic.server_messages,

@@ -40,7 +40,7 @@ class MainPhase {
   void end_if_over();
 
   const TrialContext& context_;
-  const TestOptions& options_;
+  const Test& test_;
   Workers& workers_;
   Random random_;
   FaultContext faults_;

@@ -7,7 +7,6 @@
 
 #include "tests/eddy/check/crash_tolerance.hpp"
 #include "tests/eddy/check/explanations.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 namespace eddy {
 namespace {
@@ -19,7 +18,7 @@ Sentence about_node(const std::string& node, const std::string& predicate) {
 }
 
 CheckResult check_availability(const Trial& trial, const StatsByOperation& stats) {
-  const std::optional<double> minimum = trial.options.availability;
+  const std::optional<double> minimum = trial.test.availability;
   CheckResult result;
   const auto begun = static_cast<double>(trial.traffic.operations);
   const double fraction = begun == 0 ? 1 : static_cast<double>(sum_of(stats).ok) / begun;
@@ -29,6 +28,19 @@ CheckResult check_availability(const Trial& trial, const StatsByOperation& stats
   result.add("availability", Sentence("only {:.6g} % of all operations succeeded: {}",
                                       100 * fraction, summarize_errors(trial.history, "")));
   return result;
+}
+
+/// Returns the faults of a trial, except those that affected no node and no message.
+std::vector<FaultSpan> effective_faults(const Trial& trial) {
+  std::vector<FaultSpan> faults = fault_spans(trial.history);
+  std::erase_if(faults, [&](const FaultSpan& fault) {
+    const FaultKind& kind = *fault.kind;
+    const bool acts_on_nodes = kind.has(FaultKind::stops) || kind.has(FaultKind::simulated);
+    const bool has_messages = kind.id == FaultId::services ? trial.traffic.uses_services
+                                                           : trial.traffic.server_messages > 0;
+    return fault.effects.empty() || !(acts_on_nodes || has_messages);
+  });
+  return faults;
 }
 
 /// Returns whether faults explain why some types of operations never succeeded: each of those
@@ -48,7 +60,7 @@ bool faults_explain(const Trial& trial, const Results& results) {
 
 /// Adds the checks that Maelstrom does not have.
 void add_extra_checks(const Trial& trial, ChecksByName& checks) {
-  const TestOptions& options = trial.options;
+  const Test& test = trial.test;
   checks["malformed-replies"] = check_reply_format(trial.history);
   CheckResult& late_replies = checks[late_replies_check];
   for (const auto& [node, time, reason] : trial.violations.silenced)
@@ -73,11 +85,11 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   // The history says which links worked only for partitions. Under targeted ones, a node may
   // legitimately wait for them to heal.
   const bool has_deadlines =
-      options.faults.empty() || (options.faults == Strings{"partition"} && !options.targeted);
-  const auto& check_propagation = find_workload(options.workload).checker.check_propagation;
-  if (options.strict && has_deadlines && check_propagation)
+      test.faults.empty() || (test.faults == Faults{FaultId::partition} && !test.targeted);
+  const auto& check_propagation = test.spec->checker.check_propagation;
+  if (test.strict && has_deadlines && check_propagation)
     checks["propagation"] =
-        check_propagation(trial.history, {node_ids(options), glomers::from_ms(options.latency_ms)});
+        check_propagation(trial.history, {test.nodes, glomers::from_ms(test.latency_ms)});
 }
 
 Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_maelstrom) {
@@ -88,12 +100,9 @@ Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_m
     const auto uncorrelated = std::ranges::find_if(trial.history, &Op::had_uncorrelated_reply);
     if (uncorrelated != trial.history.end()) all.push_back(uncorrelated->error_text());
   }
-  for (const std::string& note : option_notes(trial.options)) all.push_back(note);
-  Strings idle = possible_faults(trial.options);
-  for (const FaultSpan& span : effective_faults(trial)) std::erase(idle, span.kind->name);
-  if (results.passed() && !trial.was_explored && !idle.empty())
-    all.push_back("--nemesis " + join(idle, ", ") +
-                  " did nothing in this test: no node or message was affected");
+  for (const std::string& note : option_notes(trial.test)) all.push_back(note);
+  if (results.passed() && !trial.was_explored)
+    note_idle_faults(trial.test, count_effective_faults(trial), all);
   all.insert(all.end(), trial.node_notes.begin(), trial.node_notes.end());
   for (const auto& [f, stats] : results.stats)
     if (stats.ok == 0 && stats.refused > 0)
@@ -110,64 +119,54 @@ Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_m
 
 }  // namespace
 
-Strings option_notes(const TestOptions& options) {
-  Strings notes = options.notes;
-  if (options.node_count == 1 && contains(options.faults, "partition"))
-    notes.push_back(
-        "--nemesis partition did nothing: with one node there is no link between nodes");
-  if (const std::string reason = why_module_is_traced(options); !reason.empty())
-    notes.push_back(reason);
-  if (is_traced(options) && !why_not_repeatable().empty()) notes.push_back(why_not_repeatable());
-  return notes;
+FaultCounts count_effective_faults(const Trial& trial) {
+  FaultCounts counts;
+  for (const FaultSpan& span : effective_faults(trial)) ++counts[span.kind->id];
+  return counts;
 }
 
-std::vector<FaultSpan> effective_faults(const Trial& trial) {
-  std::vector<FaultSpan> faults = fault_spans(trial.history);
-  std::erase_if(faults, [&](const FaultSpan& fault) {
-    const FaultKind& kind = *fault.kind;
-    const bool acts_on_nodes = kind.has(FaultKind::stops) || kind.has(FaultKind::simulated);
-    const bool has_messages = kind.id == FaultId::services ? trial.traffic.uses_services
-                                                           : trial.traffic.server_messages > 0;
-    return fault.effects.empty() || !(acts_on_nodes || has_messages);
-  });
-  return faults;
+void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& notes) {
+  Faults idle = test.possible_faults();
+  for (const auto& [fault, count] : effective) std::erase(idle, fault);
+  if (idle.empty()) return;
+  notes.push_back(fmt::format("--nemesis {} did nothing: no node or message was affected",
+                              join(fault_names(idle), ", ")));
 }
 
 Results check_trial(const Trial& trial) {
-  const TestOptions& options = trial.options;
+  const Test& test = trial.test;
   const History& history = trial.history;
-  const Checker& checker = find_workload(options.workload).checker;
-  const auto tolerance = tested_tolerance(options);
+  const Checker& checker = test.spec->checker;
   std::optional<History> of_survivors;
   // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
-  if (tolerance == glomers::CrashTolerance::survivors && checker.stores_data())
+  if (test.tolerance == glomers::CrashTolerance::survivors && checker.stores_data())
     of_survivors = history_of_survivors(history);
   const History& guaranteed_history = of_survivors ? *of_survivors : history;
-  CheckResult workload = check(checker, guaranteed_history, {options.consistency_models});
+  CheckResult workload = check(checker, guaranteed_history, {test.consistency_models});
   check_nodes_recover(history, trial.main_phase + 5s, workload);
 
   const StatsByOperation stats = operation_stats(checker, history);
   ChecksByName checks = {{stats_check, check_some_succeed(history, stats)},
                          {availability_check, check_availability(trial, stats)}};
-  bool passes_maelstrom = !tolerance && workload.verdict() == Verdict::valid;
+  bool passes_maelstrom = !test.tolerance && workload.verdict() == Verdict::valid;
   for (const auto& [name, result] : checks) passes_maelstrom &= result.verdict() == Verdict::valid;
-  if (tolerance && trial.first_final && workload.count(finding_kind::lost) == 0)
+  if (test.tolerance && trial.first_final && workload.count(finding_kind::lost) == 0)
     checks["crash-tolerance"] =
         check_crash_tolerance(checker, guaranteed_history, *trial.first_final);
   add_extra_checks(trial, checks);
 
   Results results =
-      combine_checks(checker, history, std::move(workload), std::move(checks), options.strict);
+      combine_checks(checker, history, std::move(workload), std::move(checks), test.strict);
   results.is_explained_by_faults = !results.passed() && faults_explain(trial, results);
   results.notes = notes_on_trial(trial, results, passes_maelstrom);
   return results;
 }
 
-Results results_of_error(const TestOptions& options, const std::string& error) {
+Results results_of_error(const Test& test, const std::string& error) {
   Results results;
   results.verdict = Verdict::invalid;
   results.error = error;
-  results.notes = option_notes(options);
+  results.notes = option_notes(test);
   return results;
 }
 

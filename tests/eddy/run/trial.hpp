@@ -2,12 +2,12 @@
 
 // A trial is one execution of a test. It records what happened, and is then checked.
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/check/results.hpp"
 #include "tests/eddy/cluster/cluster.hpp"
 #include "tests/eddy/run/options.hpp"
@@ -18,7 +18,7 @@ namespace eddy {
 inline constexpr Time recovery_time = 10s;
 
 struct Trial {
-  TestOptions options;
+  Test test;
   History history;
   Violations violations;
   Strings node_notes;  ///< warnings about the nodes' behavior
@@ -47,16 +47,17 @@ struct Trial {
   std::set<std::int64_t> mentioned_ops() const;
 };
 
-/// Returns the faults of a trial, except those that affected no node and no message.
-std::vector<FaultSpan> effective_faults(const Trial& trial);
+/// How often each fault affected a node or a message.
+using FaultCounts = std::map<FaultId, std::uint64_t>;
+FaultCounts count_effective_faults(const Trial& trial);
 
 /// Checks a trial that ran to completion.
 Results check_trial(const Trial& trial);
 
 /// Returns the results of a trial that was aborted by an error.
-Results results_of_error(const TestOptions& options, const std::string& error);
+Results results_of_error(const Test& test, const std::string& error);
 
-/// Returns notes about options that have no effect or limit the test, without a final period.
-Strings option_notes(const TestOptions& options);
+/// Adds a note about those of the test's faults that are not among the `effective` ones, if any.
+void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& notes);
 
 }  // namespace eddy

@@ -20,7 +20,7 @@ void TrialContext::record_fault(const std::string& f, const Json& value) const {
 std::unique_ptr<NetworkPort> TrialContext::connect(std::int64_t number, const std::string& node,
                                                    Time reply_timeout) const {
   // A node that gets a forwarded request twice legitimately replies twice.
-  auto* const strays = contains(trial.options.faults, "duplicate") ? nullptr : &stray_replies;
+  auto* const strays = test.has_fault(FaultId::duplicate) ? nullptr : &stray_replies;
   const std::string client = fmt::format("c{}", number);
   return std::make_unique<NetworkPort>(loop, network, client, node, reply_timeout, strays);
 }
@@ -31,8 +31,7 @@ Worker::Worker(const TrialContext& context, int number, std::string node)
 }
 
 void Worker::open_client() {
-  const int set_up_clients =
-      process_ < context_.worker_count ? 0 : context_.trial.options.node_count;
+  const int set_up_clients = process_ < context_.test.worker_count ? 0 : context_.test.node_count;
   port_ = context_.connect(1 + process_ + set_up_clients, node_, context_.workload.reply_timeout);
   client_ = context_.workload.client;
   needs_client_ = false;
@@ -44,7 +43,7 @@ void Worker::fail_over() {
   while (context_.cluster.is_gone(node_)) node_ = nodes[++position % nodes.size()];
   if (needs_client_) return;  // it is a new process already
   needs_client_ = true;
-  process_ += context_.worker_count;
+  process_ += context_.test.worker_count;
   // The client stays in the network, as a survivor may still reply to a forwarded request.
   old_ports_.push_back(std::move(port_));
 }
@@ -80,7 +79,7 @@ void Worker::complete(Completion completion) {
   if (!completion.extra.is_null()) op.extra = std::move(completion.extra);
   context_.workload.observe(context_.record(std::move(op)));
   if (completion.type == OpType::info) {
-    process_ += context_.worker_count;
+    process_ += context_.test.worker_count;
     needs_client_ = !context_.workload.reusable_clients;
   }
 }

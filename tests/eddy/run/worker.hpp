@@ -18,13 +18,13 @@ using Ports = std::vector<std::unique_ptr<NetworkPort>>;
 
 /// The parts of a running trial, which its workers and its phases share.
 struct TrialContext {
+  const Test& test;
   Trial& trial;
   EventLoop& loop;
   Network& network;
   Cluster& cluster;
   Workload& workload;
   StrayReplies& stray_replies;
-  int worker_count;
 
   /// Adds the op to the history with its index and time. The result is valid until the next call.
   const Op& record(Op op) const;
@@ -49,7 +49,7 @@ class Worker {
 
   bool is_idle() const { return !invocation_; }
   const std::string& node() const { return node_; }
-  int number() const { return static_cast<int>(process_ % context_.worker_count); }
+  int number() const { return static_cast<int>(process_ % context_.test.worker_count); }
 
  private:
   void open_client();

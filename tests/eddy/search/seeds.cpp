@@ -6,7 +6,6 @@
 #include <chrono>
 
 #include "tests/eddy/check/explanations.hpp"
-#include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
@@ -20,15 +19,16 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedResults, notes, passed, inconclusive, fai
 namespace {
 
 /// Returns the results of this one seed.
-SeedResults run_seed(const TestOptions& test, const OnProgress& on_progress) {
+SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
   const std::string prefix = fmt::format("seed {}: ", test.seed);
   Hooks hooks;
-  if (is_traced(test))  // in modules, measuring progress would slow down the search
+  if (test.hosting == Hosting::traced)  // in modules, measuring progress would slow down the search
     hooks.on_progress = [&](const std::string& line) {
       if (std::chrono::steady_clock::now() >= slow_after) on_progress(prefix + line);
     };
-  const Trial trial = run_trial(test, hooks);
+  Trial trial;
+  run_trial(test, hooks, trial);
 
   SeedResults seed;
   if (trial.results.passed()) {
@@ -36,7 +36,7 @@ SeedResults run_seed(const TestOptions& test, const OnProgress& on_progress) {
     seed.notes = trial.node_notes;
     seed.load_s = glomers::to_ms(trial.main_phase) / 1000;
     seed.operations = trial.traffic.operations;
-    for (const FaultSpan& span : effective_faults(trial)) ++seed.faults[span.kind->name];
+    seed.faults = count_effective_faults(trial);
     for (const auto& [kind, note] : strict_only_notes(trial.results))
       seed.strict_only[kind] = prefix + note;
   } else if (trial.results.is_inconclusive()) {
@@ -63,12 +63,7 @@ void conclude(const SeedTests& tests, SeedResults& results) {
   const bool is_sweep = tests.kind == SearchKind::sweep;
   for (const std::string& note : option_notes(tests.base)) results.notes.push_back(note);
   for (const auto& [kind, note] : results.strict_only) results.notes.push_back(note);
-  Strings idle = possible_faults(tests.base);
-  for (const auto& [fault, count] : results.faults) std::erase(idle, fault);
-  if (is_sweep && results.passed > 0 && !idle.empty())
-    results.notes.push_back(fmt::format(
-        "--nemesis {} did nothing in any seed that passed: no node or message was affected",
-        join(idle, ", ")));
+  if (is_sweep && results.passed > 0) note_idle_faults(tests.base, results.faults, results.notes);
 
   const bool is_enough = is_conclusive(tests.kind, results.passed, results.inconclusive.size());
   if (is_sweep && !is_enough && results.failed.empty() && !results.interrupted) {
@@ -90,12 +85,12 @@ T one_of(std::initializer_list<T> values, Random& random) {
 /// Each test has only some of the faults, because one fault can hide a bug that another would
 /// expose: a restart repairs a corrupted state (Groce et al., "Swarm Testing", 2012). Only a few
 /// kinds of fault stop nodes, so they have a fixed, high probability.
-Strings draw_fuzz_faults(const Strings& allowed, Random& random) {
+Faults draw_fuzz_faults(const Faults& allowed, Random& random) {
   if (allowed.empty() || random.below(20) == 0) return {};
   const double share = one_of({0.2, 0.3, 0.5, 0.75}, random);
-  Strings faults;
+  Faults faults;
   while (faults.empty())
-    for (const std::string& fault : allowed)
+    for (const FaultId fault : allowed)
       if (random.chance(fault_kind(fault).has(FaultKind::stops) ? 0.6 : share))
         faults.push_back(fault);
   return faults;
@@ -132,16 +127,16 @@ SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
   return results;
 }
 
-TestOptions SeedTests::test_for_seed(std::uint64_t seed) const {
+Test SeedTests::test_for_seed(std::uint64_t seed) const {
   TestOptions test = base;
   test.seed = seed;
-  if (kind != SearchKind::fuzz) return test;
+  if (kind != SearchKind::fuzz) return resolve(test);
 
   Random random = Random(~test.seed).split();  // unrelated to the numbers that the test draws
   test.simulate = test.strict = test.targeted = true;
   test.faults = draw_fuzz_faults(test.faults, random);
   test.node_count = one_of({2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5}, random);
-  if (!faults_with(FaultKind::permanent, test.faults).empty())  // a majority must survive
+  if (test.has_fault(FaultKind::permanent))  // a majority must survive
     test.node_count = std::max(test.node_count, 3);
   if (node_count > 0) test.node_count = node_count;
   test.concurrency = one_of({"2n", "4n", "8n"}, random);
@@ -162,16 +157,15 @@ TestOptions SeedTests::test_for_seed(std::uint64_t seed) const {
   test.delivery = Network::Delivery::ideal;
 
   // The guarantee under test must not depend on which of the faults were drawn.
-  const bool kills = !faults_with(FaultKind::kills, test.faults).empty();
-  test.crash_tolerance = kills ? tested_tolerance(base) : std::nullopt;
+  test.crash_tolerance = test.has_fault(FaultKind::kills) ? base.tolerance : std::nullopt;
   if (!test.faults.empty()) test.nemesis_interval_s = interval_s;
-  if (contains(test.faults, "loss")) test.p_loss = one_of({0.1, 0.3, 0.5}, random);
-  if (contains(test.faults, "duplicate")) test.p_duplicate = one_of({0.1, 0.5}, random);
-  const WorkloadSpec& spec = find_workload(test.workload);
+  if (test.has_fault(FaultId::loss)) test.p_loss = one_of({0.1, 0.3, 0.5}, random);
+  if (test.has_fault(FaultId::duplicate)) test.p_duplicate = one_of({0.1, 0.5}, random);
+  const WorkloadSpec& spec = *base.spec;
   if (spec.has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
   if (spec.has_keys) test.key_count = one_of({1, 3, 10}, random);
   if (spec.has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
-  return test;
+  return resolve(test);
 }
 
 }  // namespace eddy

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "tests/eddy/run/options.hpp"
+#include "tests/eddy/run/trial.hpp"
 #include "tests/eddy/search/search.hpp"
 
 // Searches for a failing seed. A sweep (`eddy test --seeds`) repeats one test, and `eddy fuzz`
@@ -16,12 +16,12 @@ namespace eddy {
 /// The tests of a sweep or of fuzzing.
 struct SeedTests {
   /// Has the first seed. Fuzzing uses its workload and its program, and chooses among its faults.
-  TestOptions base;
+  Test base;
   SearchKind kind = SearchKind::sweep;
   int node_count = 0;  ///< for fuzzing; if 0, each test picks its own
 
   /// Returns the test for a seed. For fuzzing it has a random cluster, load, latency and faults.
-  TestOptions test_for_seed(std::uint64_t seed) const;
+  Test test_for_seed(std::uint64_t seed) const;
 };
 
 struct SeedLimits {
@@ -39,7 +39,7 @@ struct SeedResults : Conclusion {
   // What the seeds that passed have covered.
   double load_s = 0;  ///< in virtual time
   std::uint64_t operations = 0;
-  std::map<std::string, std::uint64_t> faults;  ///< how often each fault took effect
+  FaultCounts faults;
 
   /// For each kind of anomaly that only --strict reports, a note about one passing seed.
   std::map<std::string, std::string> strict_only;

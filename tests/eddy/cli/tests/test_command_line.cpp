@@ -152,7 +152,7 @@ TEST_CASE("options of Maelstrom that have no effect get a note, and leave the ve
   CHECK(eddy.run(simulated + "-w echo --node-count 2 --nemesis services,loss") == 0);
   CHECK(contains(eddy.output(), "--nemesis services, loss did nothing"));
   CHECK(eddy.run(simulated + "-w echo --node-count 2 --nemesis skew,loss --seeds 2") == 0);
-  CHECK(contains(eddy.output(), "--nemesis loss did nothing in any seed"));
+  CHECK(contains(eddy.output(), "--nemesis loss did nothing: no node or message"));
 }
 
 TEST_CASE("a checker's mistake is never inconclusive, whatever it is called") {

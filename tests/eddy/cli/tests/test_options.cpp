@@ -19,7 +19,7 @@ TestOptions simulation_options(const std::string& workload) {
 /// Why the options are refused; empty if they are not.
 std::string error_of(const TestOptions& options) {
   try {
-    validate(options);
+    validate(resolve(options));
   } catch (const UsageError& invalid) {
     return invalid.what();
   }
@@ -41,7 +41,7 @@ TEST_CASE("invalid options are refused with the reason") {
   CHECK(contains(error([](TestOptions& o) { o.bin = ""; }), "--bin"));
   CHECK(contains(error([](TestOptions& o) { o.bin = "/nowhere"; }), "/nowhere"));
   CHECK(contains(error([](TestOptions& o) { o.bin = "/etc/passwd"; }), "chmod +x /etc/passwd"));
-  CHECK(contains(error([](TestOptions& o) { o.faults = {"skew"}; }), "--simulate"));
+  CHECK(contains(error([](TestOptions& o) { o.faults = {FaultId::skew}; }), "--simulate"));
   CHECK(contains(error([](TestOptions& o) { o.concurrency = "2x"; }), "--concurrency"));
   CHECK(contains(error([](TestOptions& o) {
                    o.node_count = 1;
@@ -53,7 +53,7 @@ TEST_CASE("invalid options are refused with the reason") {
 TEST_CASE("a strict test with kill needs a node that survives it") {
   for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
     TestOptions options = simulation_options(workload);
-    options.faults = {"kill"};
+    options.faults = {FaultId::kill};
     const bool is_kafka = options.workload == "kafka";
     options.node_arguments = is_kafka ? Strings{"--acks", "local"} : Strings{};
     CHECK(error_of(options) == "");
@@ -99,11 +99,11 @@ TEST_CASE("concurrency is a number of clients, or of clients per node") {
   TestOptions options;
   options.node_count = 3;
   options.concurrency = "4";
-  CHECK(worker_count(options) == 4);
+  CHECK(resolve(options).worker_count == 4);
   options.concurrency = "2n";
-  CHECK(worker_count(options) == 6);
+  CHECK(resolve(options).worker_count == 6);
   options.concurrency = "999999n";
-  CHECK_THROWS_AS(worker_count(options), UsageError);
+  CHECK_THROWS_AS(resolve(options), UsageError);
 }
 
 TEST_CASE("the command that repeats a test leaves out defaults") {
@@ -111,7 +111,7 @@ TEST_CASE("the command that repeats a test leaves out defaults") {
   options.seed = 9;
   options.node_count = 3;
   options.rate = 0.5;
-  options.faults = {"partition", "kill"};
+  options.faults = {FaultId::partition, FaultId::kill};
   options.node_arguments = {"--flag", "it's"};
   const std::string command = command_line(options);
   CHECK(command.substr(command.find(" test ")) ==

@@ -138,7 +138,7 @@ TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") 
     changes.push_back(loop.now());
   };
   Nemesis nemesis({loop, network, cluster, 10s, 0, 0, record}, Random(5));
-  nemesis.start({"kill"});
+  nemesis.start({FaultId::kill});
   run_until(loop, 10'000s);
   CHECK((changes.size() > 900 && changes.size() < 1100));
   CHECK(changes[0] >= 100s);  // not before all nodes are up
@@ -185,7 +185,8 @@ TEST_CASE("a fault that changes is a fault after another") {
 TEST_CASE("the effect of a fault on a node is described") {
   const Json cut = Json::parse(R"({"cut":[["n0","n1"], ["n1","n0"], ["n0","n2"]]})");
   const auto effect = [](const char* fault, const Json& value, const char* node) {
-    const History history = Script().fault(fault_kind(fault).begin_f, value).history();
+    const History history =
+        Script().fault(fault_kind(faults_named({fault})[0]).begin_f, value).history();
     return fault_spans(history).at(0).effect_on(node);
   };
   CHECK(effect("partition", cut, "n0") == "cut off from n1, unable to send to n2");

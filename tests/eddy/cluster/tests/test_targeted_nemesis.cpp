@@ -39,7 +39,7 @@ std::vector<FaultSpan> targeted_faults(const std::vector<std::string>& faults, T
   };
   TargetedNemesis nemesis({loop, network, cluster, interval, 0.1, 0.1, record}, Random(1));
   network.observe([&](const NetworkEvent& event) { nemesis.observe(event); });
-  cluster.start([&] { nemesis.start(faults); });
+  cluster.start([&] { nemesis.start(faults_named(faults)); });
   loop.at(300s, [&] { loop.stop(); });
   loop.run();
   nemesis.stop();

@@ -55,7 +55,7 @@ void log_message(MessageLog& log, const Message& message, Time time, bool arrive
 std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faults = {},
                                         const History& history = {}, int attempts = 1) {
   Trial trial;
-  trial.options.node_count = 2;
+  trial.test.nodes = {"n0", "n1"};
   trial.history = history;
   for (const int value : {7, 8})
     trial.results.explanations.push_back(

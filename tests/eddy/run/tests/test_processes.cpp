@@ -55,7 +55,7 @@ TEST_CASE("a simulated node that breaks an invariant ends the test with the reas
 TEST_CASE("processes are paused, killed and started again") {
   for (const char* fault : {"pause", "kill"}) {
     TestOptions options = process_options("echo");
-    options.faults = {fault};
+    options.faults = faults_named({fault});
     options.nemesis_interval_s = 0.15;
     options.concurrency = "100n";  // a client of a dead node waits for longer than the test lasts
     const Results results = run_trial(options).results;

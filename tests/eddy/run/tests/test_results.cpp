@@ -33,7 +33,12 @@ struct Recorded : Trial {
     traffic.server_messages = 1;
   }
 
-  Results check() const { return check_trial(*this); }
+  Results check() {
+    test = resolve(options);
+    return check_trial(*this);
+  }
+
+  TestOptions options;
 };
 
 Script broadcast(Script script, int time_ms, int process, int value) {
@@ -199,11 +204,11 @@ TEST_CASE("notes say which options had no effect") {
   options.workload = "echo";
   options.simulate = true;
   options.node_count = 1;
-  options.faults = {"partition", "pause"};
-  REQUIRE(option_notes(options).size() == 1);
-  CHECK(contains(option_notes(options)[0], "--nemesis partition did nothing"));
+  options.faults = {FaultId::partition, FaultId::pause};
+  REQUIRE(option_notes(resolve(options)).size() == 1);
+  CHECK(contains(option_notes(resolve(options))[0], "--nemesis partition did nothing"));
   options.node_count = 2;
-  CHECK(option_notes(options).empty());
+  CHECK(option_notes(resolve(options)).empty());
 }
 
 TEST_CASE("a user's workload may have a request that is always refused") {

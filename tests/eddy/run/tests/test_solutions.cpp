@@ -35,7 +35,7 @@ TestOptions solution_test(const std::string& workload, const std::string& fault,
   options.time_limit_s = 10;
   options.latency_ms = 10;
   options.latency_distribution = Latency::Distribution::exponential;
-  options.faults = {fault};
+  options.faults = faults_named({fault});
   options.nemesis_interval_s = 2;
   options.consistency_models = {"causal"};
   return options;
@@ -66,7 +66,7 @@ void check_survives(const std::string& workload, const Arguments& arguments,
 std::set<std::string> anomalies_after_kills(const std::string& workload,
                                             const Arguments& arguments = {}) {
   TestOptions options = solution_test(workload, "kill", arguments);
-  options.faults = {"kill", "reorder", "loss", "partition"};
+  options.faults = {FaultId::kill, FaultId::reorder, FaultId::loss, FaultId::partition};
   std::set<std::string> anomalies;
   for (options.seed = 1; options.seed <= 60; ++options.seed) {
     const Results results = run_trial(options).results;
@@ -178,7 +178,7 @@ TEST_CASE("promises of txn_rw_register --durable") {
 TEST_CASE("durable nodes lose nothing if lin-kv is slow, refuses requests or loses messages") {
   for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
     TestOptions options = solution_test(workload, "services", durable_mode(workload));
-    options.faults.push_back("kill");
+    options.faults.push_back(FaultId::kill);
     check_passes(options);
   }
 }
@@ -195,7 +195,8 @@ TEST_CASE("nodes that are not durable converge after kills, but lose operations"
 
 TEST_CASE("a counter stores its last adds although replies of lin-kv were lost") {
   TestOptions options = solution_test("g-counter", "services");
-  options.faults = {"loss", "reorder", "services", "pause", "kill"};
+  options.faults = {FaultId::loss, FaultId::reorder, FaultId::services, FaultId::pause,
+                    FaultId::kill};
   options.node_count = 5;
   options.time_limit_s = 60;
   options.nemesis_interval_s = 5;

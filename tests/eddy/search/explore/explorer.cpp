@@ -76,8 +76,8 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
   using enum ExploredTrial::End;
   ExploredTrial explored;
   try {
-    const Trial trial =
-        run_trial(test.options, {.driver = make_driver(test, schedule, explored, known)});
+    Trial trial;
+    run_trial(test, {.driver = make_driver(test, schedule, explored, known)}, trial);
     const Results& results = trial.results;
     if (schedule.empty()) explored.notes = trial.node_notes;
     explored.end = results.passed() ? passed : results.is_inconclusive() ? inconclusive : failed;
@@ -98,7 +98,7 @@ std::string to_string(const Level& level) {
 
 Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
   Exploration found;
-  found.notes = option_notes(test.options);
+  found.notes = option_notes(test);
   try {
     run_levels(test, options, found);
   } catch (const Interrupted&) {

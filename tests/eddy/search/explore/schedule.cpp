@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <sstream>
 
-#include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/workloads/usage_error.hpp"
 
 namespace eddy {
@@ -13,26 +13,28 @@ namespace {
 
 struct DeviationText {
   const char* name;
-  const char* fault;     ///< of --nemesis; empty: always allowed
-  const char* sentence;  ///< {time} is how long a fault lasts
+  std::optional<FaultId> fault;  ///< the fault that allows it, if it needs one
+  const char* sentence;          ///< {time} is how long a fault lasts
 };
 
 /// Indexed by Deviation.
 constexpr DeviationText texts[] = {
-    {"lost", "loss", "{event} is lost"},
-    {"duplicated", "duplicate", "{event} arrives twice"},
-    {"overtaken", "reorder", "{event} arrives after the receiver's next event"},
-    {"overdue", "reorder", "{event} arrives after {timer}"},
-    {"timer-first", "slow", "{event} and later messages to {node} arrive after {timer}"},
-    {"cut", "partition", "before {event}: {node} is cut off for {time}"},
-    {"deaf", "one-way", "before {event}: {node} receives nothing from other nodes for {time}"},
-    {"mute", "one-way", "before {event}: other nodes receive nothing from {node} for {time}"},
-    {"paused", "pause", "before {event}: {node} is paused for {time}"},
-    {"killed", "kill", "before {event}: {node} is killed and restarted at once"},
-    {"dead", "kill", "before {event}: {node} is killed, and restarted after {time}"},
-    {"crashed", "crash-stop", "before {event}: {node} crashes and never returns"},
-    {"early", "", "before {event}: the next operation begins"},
-    {"late", "", "{event} begins after {timer}"}};
+    {"lost", FaultId::loss, "{event} is lost"},
+    {"duplicated", FaultId::duplicate, "{event} arrives twice"},
+    {"overtaken", FaultId::reorder, "{event} arrives after the receiver's next event"},
+    {"overdue", FaultId::reorder, "{event} arrives after {timer}"},
+    {"timer-first", FaultId::slow, "{event} and later messages to {node} arrive after {timer}"},
+    {"cut", FaultId::partition, "before {event}: {node} is cut off for {time}"},
+    {"deaf", FaultId::one_way,
+     "before {event}: {node} receives nothing from other nodes for {time}"},
+    {"mute", FaultId::one_way,
+     "before {event}: other nodes receive nothing from {node} for {time}"},
+    {"paused", FaultId::pause, "before {event}: {node} is paused for {time}"},
+    {"killed", FaultId::kill, "before {event}: {node} is killed and restarted at once"},
+    {"dead", FaultId::kill, "before {event}: {node} is killed, and restarted after {time}"},
+    {"crashed", FaultId::crash_stop, "before {event}: {node} crashes and never returns"},
+    {"early", std::nullopt, "before {event}: the next operation begins"},
+    {"late", std::nullopt, "{event} begins after {timer}"}};
 
 const DeviationText& text_of(Deviation deviation) {
   return texts[static_cast<std::size_t>(deviation)];
@@ -44,18 +46,18 @@ std::string to_string(Deviation deviation) {
   return text_of(deviation).name;
 }
 
-Strings explorable_faults() {
-  Strings faults = fault_names();
-  std::erase_if(faults, [](const std::string& fault) {
-    return std::ranges::count(texts, fault, &DeviationText::fault) == 0;
+Faults explorable_faults() {
+  Faults faults = all_faults();
+  std::erase_if(faults, [](FaultId fault) {
+    return std::ranges::count(texts, std::optional(fault), &DeviationText::fault) == 0;
   });
   return faults;
 }
 
-std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Strings& faults) {
+std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Faults& faults) {
   std::erase_if(deviations, [&](Deviation deviation) {
-    const std::string fault = text_of(deviation).fault;
-    return !fault.empty() && !contains(faults, fault);
+    const std::optional<FaultId> fault = text_of(deviation).fault;
+    return fault && !contains(faults, *fault);
   });
   return deviations;
 }

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 
 // A schedule says where an explored trial deviates from the regular order of events, in which
@@ -33,10 +33,10 @@ enum class Deviation : std::uint8_t {
 std::string to_string(Deviation deviation);
 
 /// The faults of --nemesis that allow some deviation.
-Strings explorable_faults();
+Faults explorable_faults();
 
 /// Returns those of the deviations that these faults allow. `early` and `late` are always allowed.
-std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Strings& faults);
+std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Faults& faults);
 
 /// "n1's read to n0 #2 is lost", if `event` is "n1's read to n0 #2". `sees_timers` is false
 /// for processes, which do not report their timers.

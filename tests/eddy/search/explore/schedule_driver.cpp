@@ -85,7 +85,7 @@ class ScheduleDriver : public TrialDriver {
     context_ = &context;
     workers_ = &workers;
     on_over_ = std::move(on_over);
-    context.loop.after(test_.options.time_limit(), [this] { close(); });
+    context.loop.after(test_.time_limit(), [this] { close(); });
     plan_operation();
   }
 
@@ -154,7 +154,7 @@ class ScheduleDriver : public TrialDriver {
       offered.insert(offered.end(), {Deviation::cut, Deviation::deaf, Deviation::mute,
                                      Deviation::paused, Deviation::killed, Deviation::dead});
     if (is_node(member) && can_crash(member)) offered.push_back(Deviation::crashed);
-    offered = filter_deviations(offered, test_.options.faults);
+    offered = filter_deviations(offered, test_.faults);
     for (;;) {
       std::vector<Deviation> now = offered;
       if (next_can_begin()) now.push_back(Deviation::early);
@@ -317,7 +317,7 @@ class ScheduleDriver : public TrialDriver {
 
   bool can_crash(const std::string& node) const {
     const std::size_t count = context_->cluster.ids().size();
-    return contains(test_.options.faults, "crash-stop") && !stopped_.contains(node) &&
+    return test_.has_fault(FaultId::crash_stop) && !stopped_.contains(node) &&
            count - context_->cluster.survivors().size() < max_crashes(count);
   }
 
@@ -406,7 +406,7 @@ class ScheduleDriver : public TrialDriver {
   const StateHashes* known_;
   /// Whether nodes report their timers. Processes do not, so a wait for their next timer lasts as
   /// long as a fault instead.
-  const bool sees_timers_ = !is_traced(test_.options);
+  const bool sees_timers_ = test_.hosting != Hosting::traced;
   // These are null until begin().
   const TrialContext* context_ = nullptr;
   Workers* workers_ = nullptr;

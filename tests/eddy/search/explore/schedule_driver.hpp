@@ -13,9 +13,8 @@
 
 namespace eddy {
 
-/// A tiny test whose schedules are all run.
-struct ExploredTest {
-  TestOptions options;  ///< schedules may deviate until its time limit
+/// A tiny test whose schedules are all run. They may deviate until its time limit.
+struct ExploredTest : Test {
   ClientScript script;
   Time long_fault = 1s;  ///< how long a node is cut off, paused or dead
 };

@@ -12,10 +12,10 @@ namespace {
 
 /// Returns the workload's script generator, or else one that draws from its usual load. That one
 /// assumes that every operation writes, except for the kind that the final phase uses.
-ScriptGenerator make_script_generator(const TestOptions& options, Random& final_random) {
-  const WorkloadSpec& spec = find_workload(options.workload);
+ScriptGenerator make_script_generator(const Test& test, Random& final_random) {
+  const WorkloadSpec& spec = *test.spec;
   if (spec.script_generator) return spec.script_generator;
-  const Workload workload = spec.make(workload_options(options));
+  const Workload workload = spec.make(test.workload_options());
   const auto step = workload.next_final ? workload.next_final(0, final_random) : std::nullopt;
   return [workload, read = step ? step->invocation.f : ""](const ScriptTurn& turn, Random& random) {
     Invocation drawn = workload.next(turn.worker, random);
@@ -38,16 +38,16 @@ bool has_form_of(const Json& value, const Json& example) {
 }
 
 /// Rejects unknown operations and malformed values, for which the node would otherwise be blamed.
-void check_script(const TestOptions& options, const ClientScript& script) {
-  const WorkloadSpec& spec = find_workload(options.workload);
+void check_script(const Test& test, const ClientScript& script) {
+  const WorkloadSpec& spec = *test.spec;
   std::map<std::string, Json> examples;  // of values, by operation
-  for (const ScriptedOperation& example : example_script(options))
+  for (const ScriptedOperation& example : example_script(test))
     examples.emplace(example.invocation.f, example.invocation.value);
-  if (spec.make(workload_options(options)).crash_interval) examples.emplace("crash", nullptr);
+  if (spec.make(test.workload_options()).crash_interval) examples.emplace("crash", nullptr);
   for (const ScriptedOperation& operation : script) {
     const std::string& f = operation.invocation.f;
     const Json& value = operation.invocation.value;
-    require(examples.contains(f), fmt::format("{} has no operation '{}'", options.workload, f));
+    require(examples.contains(f), fmt::format("{} has no operation '{}'", test.workload, f));
     const Json& example = examples[f];
     bool fits =
         example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
@@ -59,15 +59,14 @@ void check_script(const TestOptions& options, const ClientScript& script) {
 }
 
 /// Unless a script names a client, the clients of a node take turns.
-std::size_t default_client(const TestOptions& options, std::size_t turn) {
-  return turn % static_cast<std::size_t>(std::max(1, worker_count(options) / options.node_count));
+std::size_t default_client(const Test& test, std::size_t turn) {
+  return turn % static_cast<std::size_t>(std::max(1, test.worker_count / test.node_count));
 }
 
 /// The number of operations so far, by node.
 using Turns = std::map<std::size_t, std::size_t>;
 
-ScriptedOperation parse_operation(const TestOptions& options, const std::string& text,
-                                  Turns& turns) {
+ScriptedOperation parse_operation(const Test& test, const std::string& text, Turns& turns) {
   std::istringstream words(text);
   std::string target;  // "n0", or "n0/1" for its second client
   std::string value;
@@ -75,16 +74,16 @@ ScriptedOperation parse_operation(const TestOptions& options, const std::string&
   words >> target >> operation.invocation.f;
   std::getline(words, value);
 
-  const Strings nodes = node_ids(options);
+  const Strings& nodes = test.nodes;
   const std::size_t slash = target.find('/');
   const auto node =
       static_cast<std::size_t>(std::ranges::find(nodes, target.substr(0, slash)) - nodes.begin());
-  std::size_t client = default_client(options, turns[node]++);
+  std::size_t client = default_client(test, turns[node]++);
   std::istringstream number(target.substr(slash + 1));
   const bool is_client = slash == std::string::npos || (number >> client && number.eof());
   require(node < nodes.size() && is_client && !operation.invocation.f.empty(),
           fmt::format("'{}' is not a node and an operation", text));
-  const auto workers = static_cast<std::size_t>(worker_count(options));
+  const auto workers = static_cast<std::size_t>(test.worker_count);
   operation.worker = node + client * nodes.size();
   require(client < workers && operation.worker < workers,
           fmt::format("{} has no client; use a higher --concurrency", target));
@@ -95,7 +94,7 @@ ScriptedOperation parse_operation(const TestOptions& options, const std::string&
   return operation;
 }
 
-ClientScript parse_operations(const TestOptions& options, const std::string& text) {
+ClientScript parse_operations(const Test& test, const std::string& text) {
   ClientScript script;
   Turns turns;
   Time wait{0};
@@ -108,22 +107,22 @@ ClientScript parse_operations(const TestOptions& options, const std::string& tex
       wait += std::chrono::milliseconds(ms);
       continue;
     }
-    script.push_back(parse_operation(options, trim(line), turns));
+    script.push_back(parse_operation(test, trim(line), turns));
     script.back().wait = wait;
     wait = Time(0);
   }
   require(!script.empty(), "the script has no operations");
-  if (!find_workload(options.workload).checker.is_custom) check_script(options, script);
+  if (!test.spec->checker.is_custom) check_script(test, script);
   return script;
 }
 
 }  // namespace
 
-ClientScript generate_script(const TestOptions& options, std::size_t count) {
-  const auto workers = static_cast<std::size_t>(worker_count(options));
-  Random random(options.seed);
-  const ScriptGenerator generate = make_script_generator(options, random);
-  const bool ends_with_read = find_workload(options.workload).script_ends_with_read;
+ClientScript generate_script(const Test& test, std::size_t count) {
+  const auto workers = static_cast<std::size_t>(test.worker_count);
+  Random random(test.seed);
+  const ScriptGenerator generate = make_script_generator(test, random);
+  const bool ends_with_read = test.spec->script_ends_with_read;
   ClientScript script;
   for (std::size_t i = 0; i < count; ++i) {
     const bool writes = i < 2 || (!(ends_with_read && i + 1 == count) && random.chance(0.5));
@@ -135,36 +134,36 @@ ClientScript generate_script(const TestOptions& options, std::size_t count) {
   return script;
 }
 
-ClientScript example_script(TestOptions options) {
-  const std::size_t count = 50 + 10 * static_cast<std::size_t>(worker_count(options));
-  options.seed = 0;
+ClientScript example_script(Test test) {
+  const std::size_t count = 50 + 10 * static_cast<std::size_t>(test.worker_count);
+  test.seed = 0;
   ClientScript example;
   std::set<std::string> names;
-  for (const ScriptedOperation& operation : generate_script(options, count))
+  for (const ScriptedOperation& operation : generate_script(test, count))
     if (names.insert(operation.invocation.f).second || example.size() < 2)
       example.push_back({example.size() == 1 ? operation.worker : 0, operation.invocation});
   return example;
 }
 
-ClientScript parse_script(const TestOptions& options, const std::string& text) {
+ClientScript parse_script(const Test& test, const std::string& text) {
   try {
-    return parse_operations(options, text);
+    return parse_operations(test, text);
   } catch (const UsageError& error) {
     throw UsageError(fmt::format("--script: {}\nAn example for {}: --script {}", error.what(),
-                                 workload_name(options),
-                                 shell_quote(to_string(options, example_script(options)))));
+                                 test.spec->checker.name,
+                                 shell_quote(to_string(test, example_script(test)))));
   }
 }
 
-std::string to_string(const TestOptions& options, const ClientScript& script) {
-  const auto nodes = node_ids(options);
+std::string to_string(const Test& test, const ClientScript& script) {
+  const Strings& nodes = test.nodes;
   Strings steps;
   Turns turns;
   for (const auto& [worker, invocation, wait] : script) {
     if (wait > Time(0)) steps.push_back(fmt::format("wait {}", wait / 1ms));
     const std::size_t node = worker % nodes.size(), client = worker / nodes.size();
     std::string step = nodes[node];
-    if (client != default_client(options, turns[node]++)) step += fmt::format("/{}", client);
+    if (client != default_client(test, turns[node]++)) step += fmt::format("/{}", client);
     step += ' ' + invocation.f;
     steps.push_back(invocation.value.is_null() ? step : step + ' ' + dump_json(invocation.value));
   }

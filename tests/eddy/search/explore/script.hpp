@@ -19,15 +19,15 @@ using ClientScript = std::vector<ScriptedOperation>;
 
 /// Generates operations and assigns them to the workers round-robin. The first two are conflicting
 /// writes, and all use the same keys: a few operations of the usual load would rarely interact.
-ClientScript generate_script(const TestOptions& options, std::size_t count);
+ClientScript generate_script(const Test& test, std::size_t count);
 
 /// Returns a short script that contains each type of operation.
-ClientScript example_script(TestOptions options);
+ClientScript example_script(Test test);
 
 /// Parses operations such as "n0 broadcast 1; wait 5000; n1 read": a node, an operation and its
 /// value as JSON. A node's clients take turns, unless one is named: "n0/1" is the second client of
 /// n0. Throws UsageError, with an example for the workload.
-ClientScript parse_script(const TestOptions& options, const std::string& text);
-std::string to_string(const TestOptions& options, const ClientScript& script);
+ClientScript parse_script(const Test& test, const std::string& text);
+std::string to_string(const Test& test, const ClientScript& script);
 
 }  // namespace eddy

@@ -62,20 +62,20 @@ TestOptions test_of(const std::string& workload, const fs::path& bin) {
 void find_bugs(const fs::path& bin) {
   TestOptions once = test_of("broadcast", bin);
   once.node_count = 3;
-  once.faults = {"partition"};
+  once.faults = {FaultId::partition};
   once.node_arguments = {"sends-once"};
   TestOptions counter = test_of("g-counter", bin);
   counter.latency_ms = 5;
   counter.node_arguments = {"reads-then-writes"};
   TestOptions early = test_of("g-set", bin);
-  early.faults = {"kill"};
+  early.faults = {FaultId::kill};
   early.node_arguments = {"acks-early"};
   TestOptions threads = test_of("g-counter", bin);
   threads.rate = 200;  // about every second seed finds the race; at 50, one in twenty
   threads.node_arguments = {"two-threads"};
   for (const TestOptions& test : {once, counter, early, threads}) {
     INFO(test.bin << ' ' << test.node_arguments[0]);
-    const SeedResults found = search_seeds({test}, {50, false, processor_count()});
+    const SeedResults found = search_seeds({resolve(test)}, {50, false, processor_count()});
     CHECK(found.failed.size() == 1);
   }
 }
@@ -91,7 +91,8 @@ void check_repeats(TestOptions options) {
   INFO(options.bin);
   options.node_count = 2;
   options.concurrency = "10n";
-  options.faults = {"partition", "loss", "kill", "pause", "skew", "power-failure"};
+  options.faults = {FaultId::partition, FaultId::loss, FaultId::kill,
+                    FaultId::pause,     FaultId::skew, FaultId::power_failure};
   const std::string first = history_of(options);
   CHECK(first.size() > 10'000);
   CHECK(history_of(options) == first);
@@ -123,14 +124,14 @@ TEST_CASE("a power failure takes what was not synced", "[.slow]") {
       INFO(how << ' ' << fault);
       TestOptions options = test_of("broadcast", PROGRAMS "/files.py");
       options.concurrency = "20";
-      options.faults = {fault};
+      options.faults = faults_named({fault});
       std::istringstream words(how);
       for (std::string word; words >> word;) options.node_arguments.push_back(word);
-      const SeedResults found = search_seeds({options}, {20, false, processor_count()});
+      const SeedResults found = search_seeds({resolve(options)}, {20, false, processor_count()});
       // In some seeds the only node is dead for most of the load.
       const bool has_failed = std::ranges::any_of(
           found.failed, [](const auto& seed) { return !seed.second.starts_with("inconclusive"); });
-      CHECK(has_failed == (loses && options.faults[0] == "power-failure"));
+      CHECK(has_failed == (loses && options.faults[0] == FaultId::power_failure));
       if (!has_failed) CHECK(found.passed >= 10);
     }
 }
@@ -192,9 +193,9 @@ TEST_CASE("a sweep that passes says if its seeds may not repeat") {
   options.time_limit_s = 1;
   options.node_arguments = {"-c", "head /proc/sys/kernel/random/uuid >&2; exec $0",
                             PROGRAMS "/node.py"};
-  const SeedResults found = search_seeds({options}, {2});
+  const SeedResults found = search_seeds({resolve(options)}, {2});
   CHECK(found.passed == 2);
-  CHECK(found.notes.size() == 1 + option_notes(options).size());
+  CHECK(found.notes.size() == 1 + option_notes(resolve(options)).size());
 }
 
 TEST_CASE("replies of nodes with the same data may have different ids") {

@@ -22,7 +22,7 @@ TestOptions crash_stop_test(const std::string& workload,
   options.concurrency = "2n";
   options.rate = 200;
   options.time_limit_s = 1;
-  options.faults = {"crash-stop"};
+  options.faults = {FaultId::crash_stop};
   options.nemesis_interval_s = 0.3;
   options.crash_tolerance = tolerance;
   options.consistency_models = {"causal"};
@@ -40,7 +40,7 @@ bool find_loss(TestOptions& options) {
 
 TEST_CASE("a minority crashes for good, and its clients move to the survivors") {
   TestOptions options = crash_stop_test("echo");
-  options.faults = {"kill", "pause", "crash-stop"};
+  options.faults = {FaultId::kill, FaultId::pause, FaultId::crash_stop};
   options.concurrency = "40n";
   for (const auto& [nodes, most] : {std::pair(1, 0U), {2, 1U}, {4, 1U}, {5, 2U}}) {
     options.node_count = nodes;
@@ -77,10 +77,10 @@ TEST_CASE("nodes that keep their data in memory pass as declared, but are not du
 
 TEST_CASE("a loss by a crash shrinks to a few operations") {
   TestOptions options = crash_stop_test("broadcast", glomers::CrashTolerance::durable);
-  options.faults = {"crash-stop", "duplicate"};
+  options.faults = {FaultId::crash_stop, FaultId::duplicate};
   REQUIRE(find_loss(options));
   const TestOptions smallest = shrink(run_trial(options), [](const std::string&) {});
-  CHECK(smallest.faults == Strings{"crash-stop"});
+  CHECK(smallest.faults == Faults{FaultId::crash_stop});
   CHECK(smallest.operations.value().size() <= 2);
 }
 
@@ -101,7 +101,7 @@ TEST_CASE("a program that declares nothing is tested as durable, also as a real 
   options.bin = EDDY_BROKEN_NODE;
   options.simulate = false;
   options.time_limit_s = 0.3;
-  CHECK(tested_tolerance(options) == glomers::CrashTolerance::durable);
+  CHECK(resolve(options).tolerance == glomers::CrashTolerance::durable);
   const Trial trial = run_trial(options);
   CHECK(trial.results.workload.verdict() == Verdict::valid);
   CHECK_FALSE(fault_spans(trial.history).at(0).has_ended());

@@ -23,12 +23,17 @@ ExploredTest tiny(const std::string& workload, const std::string& script, int no
   options.rate = 0;
   options.node_count = nodes;
   options.time_limit_s = 2;
-  options.faults = faults;
+  options.faults = faults_named(faults);
   if (bug != nullptr) {
     options.bin = EDDY_BROKEN_NODE;
     options.node_arguments = {"--bug", bug};
   }
-  return {options, parse_script(options, script)};
+  return {resolve(options), parse_script(resolve(options), script)};
+}
+
+/// Returns the test as it is after a change of its options.
+ExploredTest resolved(const ExploredTest& changed) {
+  return {resolve(changed), changed.script};
 }
 
 /// Runs all schedules with up to `left` more deviations, without looking at states. Returns whether
@@ -61,7 +66,7 @@ std::set<std::string> links_used(const std::string& schedule_text) {
         dest[0] == 'n')
       links.insert(src + " to " + dest);
   };
-  run_trial(test.options, hooks);
+  run_trial(test, hooks);
   return links;
 }
 
@@ -77,12 +82,12 @@ TEST_CASE("schedules and scripts are written and read") {
 
   const std::string text = "n0 broadcast 1; wait 3000; n1 read";
   const ExploredTest test = tiny("broadcast", text, 2, {});
-  CHECK(to_string(test.options, test.script) == text);
+  CHECK(to_string(test, test.script) == text);
   for (const char* wrong : {"", "n7 read", "n0", "n0 broadcast {", "wait long; n0 read"})
-    CHECK_THROWS_AS(parse_script(test.options, wrong), UsageError);
-  TestOptions one_client = test.options;
+    CHECK_THROWS_AS(parse_script(test, wrong), UsageError);
+  TestOptions one_client = test;
   one_client.concurrency = "1";
-  CHECK_THROWS_AS(parse_script(one_client, "n1 read"), UsageError);
+  CHECK_THROWS_AS(parse_script(resolve(one_client), "n1 read"), UsageError);
 }
 
 TEST_CASE("the result does not depend on the number of processes") {
@@ -116,7 +121,7 @@ TEST_CASE("a history on which the checker gives up fails, as in a sweep") {
   std::string script;
   for (int i = 0; i < 20; ++i) script += "n0 generate;";
   ExploredTest test = tiny("unique-ids", script, 1, {}, "mixed-ids");
-  test.options.strict = false;
+  test.strict = false;
   const Exploration found = explore(test, {.deviations = 0});
   REQUIRE(found.failure);
   CHECK(found.failure->anomalies == "not-comparable");
@@ -133,7 +138,7 @@ TEST_CASE("a schedule that leaves nothing to judge is inconclusive") {
   CHECK(killed.levels.at(1).inconclusive > 0);
 
   ExploredTest paused = tiny("broadcast", "n0 broadcast 1", 2, {"pause"});
-  paused.options.time_limit_s = 10;
+  paused.time_limit_s = 10;
   CHECK(explore(paused, {.deviations = 1}).levels.at(1).inconclusive == 0);
   paused.long_fault = 8s;  // longer than a client waits
   CHECK(explore(paused, {.deviations = 1}).levels.at(1).inconclusive > 0);
@@ -152,13 +157,14 @@ TEST_CASE("programs in any language are explored") {
     return;
   }
   ExploredTest test = tiny("broadcast", "n0 broadcast 1", 2, {"loss", "slow"});
-  test.options.strict = false;
-  test.options.bin = PROGRAMS "/node.py";
-  test.options.node_arguments = {"none"};
+  test.strict = false;
+  test.bin = PROGRAMS "/node.py";
+  test.node_arguments = {"none"};
+  test = resolved(test);
   const Exploration passes = explore(test, {.deviations = 1, .processes = 2});
   CHECK(!passes.failure);
   CHECK(passes.schedules > 5);
-  test.options.node_arguments = {"sends-once"};
+  test.node_arguments = {"sends-once"};
   const Exploration fails = explore(test, {.deviations = 1});
   REQUIRE(fails.failure);
   CHECK(fails.failure->anomalies == "lost");
@@ -191,7 +197,8 @@ TEST_CASE("a script may only have the operations of its workload") {
 TEST_CASE("a node may crash for good, even when it is idle") {
   ExploredTest test = tiny("broadcast", "n0 broadcast 1; n1 broadcast 2", 2, {"crash-stop"});
   CHECK(!explore(test, {.deviations = 2}).failure);
-  test.options.crash_tolerance = glomers::CrashTolerance::durable;
+  test.crash_tolerance = glomers::CrashTolerance::durable;
+  test = resolved(test);
   const Exploration found = explore(test, {.deviations = 1});
   CHECK(found.failure.value().anomalies == "lost");
   CHECK(found.failure.value().schedule.at(0).deviation == Deviation::crashed);
@@ -202,13 +209,14 @@ TEST_CASE("a node may crash for good, even when it is idle") {
 
 TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
   for (const std::string& workload : workload_names()) {
-    TestOptions options = tiny("echo", "n0 echo 1", 2, {}).options;
+    TestOptions options = tiny("echo", "n0 echo 1", 2, {});
     options.workload = workload;
     options.concurrency = "2n";
-    for (const ClientScript& script : {generate_script(options, 30), example_script(options)}) {
-      const std::string text = to_string(options, script);
-      const ClientScript parsed = parse_script(options, text);
-      CHECK(to_string(options, parsed) == text);
+    const Test test = resolve(options);
+    for (const ClientScript& script : {generate_script(test, 30), example_script(test)}) {
+      const std::string text = to_string(test, script);
+      const ClientScript parsed = parse_script(test, text);
+      CHECK(to_string(test, parsed) == text);
       REQUIRE(parsed.size() == script.size());
       for (std::size_t i = 0; i < script.size(); ++i) CHECK(parsed[i].worker == script[i].worker);
     }
@@ -216,14 +224,15 @@ TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
 }
 
 TEST_CASE("a script names a client whose turn it is not, and adds up consecutive waits") {
-  TestOptions options = tiny("echo", "n0 echo 1", 2, {}).options;
+  TestOptions options = tiny("echo", "n0 echo 1", 2, {});
   options.concurrency = "3";
-  const std::string text = to_string(options, generate_script(options, 3));
+  const Test test = resolve(options);
+  const std::string text = to_string(test, generate_script(test, 3));
   CHECK(contains(text, "; n0/1 echo"));
-  CHECK(parse_script(options, text).at(2).worker == 2);
+  CHECK(parse_script(test, text).at(2).worker == 2);
   for (const char* wrong : {"n1/1 echo 1", "n0/ echo 1", "n0/x echo 1", "n0/-1 echo 1"})
-    CHECK_THROWS_AS(parse_script(options, wrong), UsageError);
-  CHECK(parse_script(options, "wait 100; wait 200; n0 echo 1").at(0).wait == 300ms);
+    CHECK_THROWS_AS(parse_script(test, wrong), UsageError);
+  CHECK(parse_script(test, "wait 100; wait 200; n0 echo 1").at(0).wait == 300ms);
 }
 
 TEST_CASE("each naive node fails with the script of every seed") {
@@ -232,14 +241,15 @@ TEST_CASE("each naive node fails with the script of every seed") {
         std::pair("g-counter", "g_counter"), std::pair("kafka", "kafka_log"),
         std::pair("txn-rw-register", "txn_rw_register")}) {
     ExploredTest test = tiny("echo", "n0 echo 1", 2, {"loss"});
-    TestOptions& options = test.options;
+    TestOptions& options = test;
     options.workload = workload;
     options.bin = fmt::format(BUILD "/{0}/naive_{0}", node);
     options.strict = false;
     options.consistency_models = {"read-committed"};
+    test = resolved(test);
     for (options.seed = 0; options.seed < 10; ++options.seed) {
-      test.script = generate_script(options, 3);
-      INFO(workload << ": " << to_string(options, test.script));
+      test.script = generate_script(test, 3);
+      INFO(workload << ": " << to_string(test, test.script));
       CHECK(explore(test, {}).failure);
     }
   }

@@ -74,7 +74,7 @@ TEST_CASE("the last reads are no operations to remove, even if they are not mark
 TEST_CASE("shrinking keeps the anomaly and leaves little else") {
   TestOptions options = failing("broadcast", "dropped-value");
   options.node_count = 3;
-  options.faults = {"pause", "slow"};
+  options.faults = {FaultId::pause, FaultId::slow};
   const Shrunk smallest = shrunk(options);
   CHECK(smallest.test.faults.empty());
   CHECK(smallest.test.node_count == 1);
@@ -103,16 +103,16 @@ TEST_CASE("shrinking first cuts the test at the witness, and then keeps only its
 TEST_CASE("shrinking keeps what the workload and each anomaly need") {
   TestOptions registers = failing("lin-kv", "stale-value");
   registers.node_count = 2;
-  CHECK(worker_count(shrunk(registers).test) == 2);  // two clients per node
+  CHECK(resolve(shrunk(registers).test).worker_count == 2);  // two clients per node
 
   TestOptions echo = failing("echo", "none");
   echo.node_count = 3;
   echo.availability = 1;
-  echo.faults = {"slow", "kill"};
+  echo.faults = {FaultId::slow, FaultId::kill};
   echo.seed = 1;
   const Shrunk smallest = shrunk(echo);
   CHECK(smallest.trial.results.anomalies() == std::set<std::string>{"availability"});
-  CHECK(smallest.test.faults == std::vector<std::string>{"kill"});
+  CHECK(smallest.test.faults == Faults{FaultId::kill});
 }
 
 TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too") {
@@ -140,7 +140,7 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   options.bin = PROGRAMS "/node.py";
   options.node_arguments = {"sends-once"};
   options.node_count = 3;
-  options.faults = {"partition"};
+  options.faults = {FaultId::partition};
   std::set<std::string> trials;  // their lines of progress
   const TestOptions smallest =
       shrink(run_trial(options), [&](const std::string& line) { trials.insert(line); });
@@ -173,7 +173,7 @@ TEST_CASE("an operation's messages take equally long if other operations are rem
   options.time_limit_s = 30;
   options.latency_ms = 5;
   options.latency_distribution = Latency::Distribution::exponential;
-  options.faults = {"reorder"};
+  options.faults = {FaultId::reorder};
   options.nemesis_interval_s = 0.5;
   options.targeted = true;
   const auto late_events = [&](const Numbers& operations) {

@@ -100,7 +100,7 @@ TEST_CASE("a seed gives the same history on every machine and with every compile
       options.node_arguments.clear();
       options.node_count = 3;
       options.latency_distribution = Latency::Distribution::exponential;
-      options.faults = fault_names();
+      options.faults = all_faults();
       options.nemesis_interval_s = 0.5;
       options.seed = seed;
       const std::string history = history_text(options);
@@ -115,20 +115,21 @@ TEST_CASE("a seed gives the same history on every machine and with every compile
 }
 
 TEST_CASE("each fault but crash-stop ends before the test does") {
-  for (const std::string& fault : fault_names()) {
-    if (fault_kind(fault).has(FaultKind::permanent)) continue;
+  for (const FaultId id : all_faults()) {
+    const std::string& fault = fault_kind(id).name;
+    if (fault_kind(id).has(FaultKind::permanent)) continue;
     TestOptions options = broken("echo", "none");
     options.node_count = 5;
     options.concurrency = "100n";  // a client of a dead node waits for as long as the test lasts
     options.nemesis_interval_s = 1;
-    options.faults = {fault};
+    options.faults = {id};
     const Trial trial = run_trial(options);
     INFO(fault << ": " << format_summary(trial.results));
     CHECK(trial.results.passed());
     std::string last_fault;
     for (const Op& op : trial.history)
       if (op.process == nemesis_process) last_fault = op.f;
-    CHECK(last_fault == fault_kind(fault).end_f);
+    CHECK(last_fault == fault_kind(id).end_f);
   }
 }
 
@@ -143,7 +144,7 @@ TEST_CASE("operations begin at the requested rate") {
 
 TEST_CASE("a thread continues as a new process after an operation of unknown outcome") {
   TestOptions options = broken("echo", "none");
-  options.faults = {"kill"};
+  options.faults = {FaultId::kill};
   options.nemesis_interval_s = 0.5;
   options.time_limit_s = 12;
   std::set<std::int64_t> ended;
@@ -162,7 +163,7 @@ TEST_CASE("clients have names as in Maelstrom, and each name is used for one nod
   for (const char* workload : {"broadcast", "kafka"}) {
     TestOptions options = broken(workload, "none");
     options.node_count = 3;
-    options.faults = {"kill"};
+    options.faults = {FaultId::kill};
     options.nemesis_interval_s = 0.5;
     options.time_limit_s = 12;
     options.rate = 10;
@@ -195,17 +196,17 @@ TEST_CASE("nodes do not see the static variables of other nodes, starts or seeds
 
   options.node_count = 1;
   options.concurrency = "100";
-  options.faults = {"kill"};
+  options.faults = {FaultId::kill};
   options.nemesis_interval_s = 0.5;
   CHECK(run_trial(options).results.anomalies().contains("lost"));
 }
 
 TEST_CASE("a module whose state belongs to the process runs as processes, and a note says why") {
   TestOptions options = broken("echo", "none");
-  CHECK_FALSE(is_traced(options));
+  CHECK(resolve(options).hosting == Hosting::in_process);
   options.bin = STATE_PROBES "/RAND";
-  CHECK(is_traced(options));
-  CHECK(contains(option_notes(options).at(0), "uses `rand`"));
+  CHECK(resolve(options).hosting == Hosting::traced);
+  CHECK(contains(option_notes(resolve(options)).at(0), "uses `rand`"));
 }
 
 TEST_CASE("nodes that differ in the end are a failure") {
@@ -220,12 +221,14 @@ TEST_CASE("nodes that differ in the end are a failure") {
 }
 
 TEST_CASE("a sweep collects the seeds that fail") {
-  CHECK(search_seeds({broken("echo", "none")}, {.seeds = 20, .processes = 2}).passed == 20);
+  CHECK(search_seeds({resolve(broken("echo", "none"))}, {.seeds = 20, .processes = 2}).passed ==
+        20);
   const TestOptions bad = broken("echo", "wrong-echo");
-  const SeedResults all = search_seeds({bad}, {.seeds = 4, .keep_going = true, .processes = 2});
+  const SeedResults all =
+      search_seeds({resolve(bad)}, {.seeds = 4, .keep_going = true, .processes = 2});
   CHECK(all.failed.size() == 4);
   CHECK(all.failed.at(3).starts_with("echo"));
-  const SeedResults first = search_seeds({bad}, {.seeds = 1000, .processes = 2});
+  const SeedResults first = search_seeds({resolve(bad)}, {.seeds = 1000, .processes = 2});
   CHECK((!first.failed.empty() && first.failed.size() < 10));
 }
 
@@ -242,22 +245,23 @@ TEST_CASE("a sweep tolerates only a few seeds whose faults left nothing to judge
   TestOptions paused = broken("echo", "none");  // in most seeds its only node is, all the time
   paused.rate = 5;
   paused.time_limit_s = 2;
-  paused.faults = {"pause"};
+  paused.faults = {FaultId::pause};
   paused.nemesis_interval_s = 30;
-  const SeedResults many = search_seeds({paused}, {.seeds = 40, .processes = 2});
+  const SeedResults many = search_seeds({resolve(paused)}, {.seeds = 40, .processes = 2});
   CHECK(many.passed > 0);
   REQUIRE(many.failed.size() > 10);
   CHECK(many.failed.begin()->second.starts_with("inconclusive"));
 
   while (!many.failed.contains(paused.seed) || many.failed.contains(paused.seed + 1)) ++paused.seed;
-  const SeedResults one = search_seeds({paused}, {.seeds = 2});
+  const SeedResults one = search_seeds({resolve(paused)}, {.seeds = 2});
   CHECK(one.inconclusive == std::set{paused.seed});
   CHECK(one.failed.empty());
-  CHECK(search_seeds({paused}, {.seeds = 1}).failed.size() == 1);
+  CHECK(search_seeds({resolve(paused)}, {.seeds = 1}).failed.size() == 1);
 }
 
 TEST_CASE("a sweep that passes names the mistakes that --strict would count") {
-  const SeedResults result = search_seeds({broken("broadcast", "garbage-read")}, {.seeds = 2});
+  const SeedResults result =
+      search_seeds({resolve(broken("broadcast", "garbage-read"))}, {.seeds = 2});
   CHECK(result.passed == 2);
   CHECK(result.strict_only.contains("never-broadcast"));
 }
