@@ -52,8 +52,7 @@ void require_workload(const Checker& checker, const History& history) {
 }
 
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options) {
-  const std::vector<Operation> completed =
-      completed_ops(history);  // throws for a malformed history
+  const std::vector<Operation> completed = completed_ops(history);  // may throw HistoryError
   CheckResult result;
   try {
     result = checker.check(history, options);
@@ -63,6 +62,10 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
   } catch (const CheckerFailure& error) {
     result.set_unknown("checker-failed",
                        Sentence("the {} checker failed: {}", checker.name, error.what()));
+  } catch (const Json::exception& error) {
+    throw InternalError(error.what());
+  } catch (const std::logic_error& error) {
+    throw InternalError(error.what());
   }
   for (const auto& [request, reply] : completed)
     if (checker.reply_matches && reply.type == OpType::ok &&

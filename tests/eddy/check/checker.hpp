@@ -48,14 +48,13 @@ struct KeyedElement {
   bool was_read = false;
 };
 
-/// The checks of one workload, and what other code must know about its operations. Only `name` and
-/// `check` are required.
+/// A workload's checks, and a description of its operations. Only `name` and `check` are required.
 struct Checker {
   std::string name;  ///< the workload's name
 
   /// The workload's operation names other than `read`, for require_workload(). Empty: accept any.
   Strings operations = {};
-  /// The operations that prepare a client, and so show nothing about a node's data.
+  /// Operations that only set up a client. They do not count as final reads.
   Strings client_operations = {};
   /// The operation that restarts a client, and so never succeeds.
   std::string restart_operation = {};
@@ -63,7 +62,7 @@ struct Checker {
   /// The main check. Call it through eddy::check().
   std::function<CheckResult(const History&, const CheckOptions&)> check;
 
-  /// Whether the value of a successful operation is an answer to the value of its invocation.
+  /// Whether a reply matches its request.
   bool (*reply_matches)(const Json& reply, const Json& request) = nullptr;
 
   /// Returns the keys that an op uses.
@@ -72,7 +71,7 @@ struct Checker {
   /// Returns the elements that a successful operation added or read. Crashes must not lose them.
   std::vector<KeyedElement> (*elements_of)(const Op&) = nullptr;
 
-  /// Reports what crashes have lost, for data that does not consist of elements.
+  /// Reports data that was lost in crashes, for workloads without `elements_of`.
   void (*check_after_crashes)(const CrashHistory&, CheckResult&) = nullptr;
 
   /// Checks how soon acknowledged writes became visible. Requires that partitions were the only

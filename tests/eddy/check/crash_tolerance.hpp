@@ -2,7 +2,7 @@
 
 #include "tests/eddy/check/checker.hpp"
 
-// Checks what survives crashes, as promised by glomers::CrashTolerance.
+// Checks the guarantees of glomers::CrashTolerance.
 
 namespace eddy {
 
@@ -10,9 +10,9 @@ namespace eddy {
 /// that later crashed has an unknown outcome.
 History history_of_survivors(History history);
 
-/// Checks what is left after crashes. Maelstrom's checkers cannot do this, because they do not
-/// compare the final reads of different nodes. Each node that received final operations must also
-/// complete one. The final operations start at index `first_final`.
+/// Checks that acknowledged data survived the crashes. Maelstrom's checkers cannot do this, because
+/// they do not compare the final reads of different nodes. Each node that received final operations
+/// must also complete one. The final operations start at index `first_final`.
 CheckResult check_crash_tolerance(const Checker& checker, const History& history,
                                   std::int64_t first_final);
 

@@ -28,12 +28,13 @@ CheckResult causes_in(const History& history) {
     if (op.had_uncorrelated_reply()) causes.add("uncorrelated-reply", mention(op, text + '.'));
     if (text.starts_with(commit_error_prefix) && !op.has_error(malformed_reply))
       causes.add("refused-commit",
-                 Sentence("what {} polled does not count as polled: {}.", client_of(op), text));
+                 Sentence("the poll by {} does not count, because its commit failed: {}.",
+                          client_of(op), text));
   }
   return causes;
 }
 
-/// Orders the findings: first those that can cause other anomalies.
+/// Ranks findings so that possible causes of other anomalies come first.
 int rank_of(const Explanation& each) {
   static const Strings causes = {finding_kind::mismatched_reply, finding_kind::silenced,
                                  malformed_reply};
@@ -47,7 +48,7 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
   const auto add = [&](const std::string& source, const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)
       for (const Finding& finding : findings) {
-        // What can cause other anomalies is shown even without --strict.
+        // Possible causes are shown even without --strict.
         const bool is_cause = source == causes_source || kind == finding_kind::mismatched_reply ||
                               finding.details.symptom == Symptom::unwritten_value;
         if (is_cause || !finding.is_strict_only()) all.push_back({finding, source});
@@ -95,7 +96,7 @@ std::string describe_faults(const std::vector<FaultSpan>& faults,
   return join(sentences, " ");
 }
 
-/// Describes an operation: "c4 of n0, write [3,5], ok". An op without a partner stands for both.
+/// Describes an operation: "c4 of n0, write [3,5], ok". An unpaired op is passed as both ends.
 std::string describe_operation(const Operation& op) {
   const auto& [invocation, completion] = op;
   std::string text = client_of(invocation).text + ", " + invocation.f;

@@ -2,7 +2,7 @@
 
 #include "tests/eddy/check/results.hpp"
 
-// Turns findings into explanations for people.
+// Turns findings into readable explanations.
 
 namespace eddy {
 

@@ -17,7 +17,7 @@ namespace eddy {
 /// The links that a fault has cut, as pairs (from, to).
 using Cut = std::set<std::pair<std::string, std::string>>;
 
-/// What a fault does to each node, worded to follow "n0 was": "cut off from n1 n2", "dead". The key
+/// A fault's effect on each node, worded to follow "n0 was": "cut off from n1 n2", "dead". The key
 /// "" stands for all nodes.
 using Effects = std::map<std::string, std::string>;
 
@@ -84,7 +84,7 @@ struct FaultSpan {
   Json value = nullptr;  ///< the value of the op that started it
   Effects effects = {};
 
-  /// Returns "" if the fault did not affect the node.
+  /// Returns "" if the fault did not affect the node, or if its effect is unknown.
   std::string effect_on(const std::string& node) const;
   bool has_ended() const { return ended_ns != std::numeric_limits<std::int64_t>::max(); }
   /// Whether the fault was active at any point in this interval.

@@ -8,11 +8,11 @@
 
 #include "tests/eddy/check/history.hpp"
 
-// What a checker returns: a verdict, and the findings that justify it.
+// The result of a checker: a verdict, and the findings that justify it.
 
 namespace eddy {
 
-/// The classes of findings that code outside their checker treats specially.
+/// Classifies a finding for the diagnosis, the shrinker and searches.
 enum class Symptom {
   other,
   too_little_data,  ///< nothing is wrong, but there was nothing to check
@@ -23,7 +23,7 @@ enum class Symptom {
   cycle,            ///< the operations form a cycle; key and value belong to one step
 };
 
-/// What a finding is about, for the report and the shrinker. Null means "does not apply".
+/// The subject of a finding, for the report and the shrinker. Null means "does not apply".
 struct Details {
   Json key = nullptr;
   Json value = nullptr;
@@ -86,7 +86,7 @@ enum class Verdict { valid, unknown, invalid };
 /// Returns true, "unknown" or false, as in Maelstrom's results.
 Json to_json(Verdict verdict);
 
-/// What a finding means for the verdict, in increasing order.
+/// A finding's effect on the verdict, in increasing order.
 enum class Severity {
   strict_only,  ///< Maelstrom overlooks it: invalid with --strict, and otherwise valid
   harmless,     ///< Maelstrom reports it, but the history is valid
@@ -109,7 +109,7 @@ struct Finding {
 
 Json to_json(const Finding& finding);
 
-/// The kinds of findings that code outside their checker looks for.
+/// Kinds of findings that other code refers to by name.
 namespace finding_kind {
 /// A reply that does not match its request. This can cause other anomalies, so it is reported
 /// first.
@@ -151,9 +151,14 @@ struct UncheckableHistory : std::runtime_error {
   Sentence sentence;  ///< without a final period
 };
 
-/// Thrown by a checker that cannot do its work, whatever the history. Also means "unknown".
+/// Thrown if the checker itself fails, for example if a custom one crashes. Also means "unknown".
 struct CheckerFailure : std::runtime_error {
   using std::runtime_error::runtime_error;
+};
+
+/// A bug in eddy, for which neither the user nor the node must be blamed.
+struct InternalError : std::logic_error {
+  explicit InternalError(const std::string& what) : std::logic_error("bug in eddy: " + what) {}
 };
 
 }  // namespace eddy

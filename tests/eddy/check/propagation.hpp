@@ -4,7 +4,7 @@
 
 #include "tests/eddy/check/checker.hpp"
 
-// Helps a workload to check how soon acknowledged writes become visible on other nodes.
+// Helpers to check how soon acknowledged writes become visible on other nodes.
 
 namespace eddy {
 

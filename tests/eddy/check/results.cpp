@@ -105,10 +105,10 @@ void check_nodes_recover(const History& history, Time load_end, CheckResult& res
     const Op& first = *ops.front();
     result.add_strict_only(
         "no-final-read",
-        Sentence("a node's final state was not checked, because none of its {} final "
-                 "operations succeeded: the {} of {} ended with {}. Nodes must reply again within "
-                 "10 s after the last fault.",
-                 ops.size(), first.f, client_of(first), first.error));
+        Sentence("{}'s final state was not checked: all {} final operations failed. The {} by {} "
+                 "ended with {}. Nodes must reply again within 10 s after the last fault.",
+                 node.empty() ? "a node" : node, ops.size(), first.f, client_of(first),
+                 first.error));
   }
 }
 

@@ -18,7 +18,8 @@ struct OperationStats {
   std::size_t ok = 0;
   std::size_t fail = 0;
   std::size_t info = 0;
-  /// Rejections such as `abort`, if the workload is custom and anything succeeded. Part of `fail`.
+  /// Failures that are valid rejections, such as `abort`. Counted only for a custom workload in
+  /// which some operation succeeded.
   std::size_t refused = 0;
   /// Whether an operation succeeded or was validly rejected. True for a restart of a client.
   bool has_success = false;
@@ -42,11 +43,11 @@ struct Explanation : Finding {
   std::string source;     ///< workload_check, causes_source or a key of Results::other_checks
   Strings evidence = {};  ///< "1.204 s: c4 of n0, write [3,5], ok"
   std::string active_faults = {};           ///< describes the faults that affected its nodes
-  std::string cause = {};                   ///< what the messages show, if the caller has them
+  std::string cause = {};                   ///< derived from the messages, if they are available
   std::optional<std::size_t> message = {};  ///< the id of the message that `cause` refers to
 };
 
-// The names of the checks that other code looks for.
+// Checks that other code refers to by name.
 inline constexpr char workload_check[] = "workload";
 inline constexpr char stats_check[] = "stats";  ///< also the kind of its findings
 inline constexpr char availability_check[] = "availability";
@@ -104,8 +105,9 @@ struct Results {
   std::string first_anomaly() const;
   /// Whether this test has the same verdict and the same first anomaly as the other.
   bool fails_like(const Results& other) const;
-  /// Whether faults left too little to check, and nothing else is wrong. A test is never
-  /// inconclusive without faults, or if the failing operations ran after the nodes had recovered.
+  /// Whether faults left too little to check, and nothing else is wrong. Requires a fault during or
+  /// shortly before each failed operation. In an explored trial, the whole main phase counts as a
+  /// fault.
   bool is_inconclusive() const;
 };
 

@@ -16,7 +16,7 @@ bool is_after(const Op* a, const Op* b) {
   return a && (!b || a > b);
 }
 
-/// What the history says about one element.
+/// The ops that concern one element.
 struct Element {
   Json value = nullptr;
   const Op* added = nullptr;         ///< the invocation of the last add
@@ -34,7 +34,7 @@ struct Element {
   }
 };
 
-/// Follows all elements through the history.
+/// Tracks all elements through the history.
 class ElementScanner {
  public:
   ElementScanner(const std::string& add, CheckResult& result) : add_(add), result_(result) {}
@@ -108,7 +108,7 @@ class ElementScanner {
   std::vector<Element> elements_;  ///< by number
 };
 
-/// Returns the time from `element.known` to just after `until`, or 0 if that is null.
+/// Returns the time from `element.known` until just after `until`, or 0 if that is null.
 std::int64_t latency_ms(const Element& element, const Op* until) {
   if (!until) return 0;
   return std::max<std::int64_t>(0, until->time_ns + 1 - element.known->time_ns) / 1'000'000;
@@ -226,8 +226,8 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
     return check_set_full(history, "add");
   } catch (const OpError& error) {
     const Op* const op = find_op(history, error.index);
-    throw UncheckableHistory("invalid-op",
-                             Sentence("{} ended its {} with {}", client_of(*op), op->f, op->value));
+    throw UncheckableHistory("invalid-op", Sentence("the {} by {} has the invalid value {}", op->f,
+                                                    client_of(*op), op->value));
   }
 }
 

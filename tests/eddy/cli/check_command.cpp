@@ -20,7 +20,11 @@ namespace {
 /// Returns the consistency models of the test in the directory, or else Maelstrom's default.
 Strings models_of_test(const std::filesystem::path& directory) {
   if (!std::filesystem::exists(directory / "results.json")) return maelstrom_models(directory);
-  return read_results(directory).at("options").at("consistency-models");
+  try {
+    return read_results(directory).at("options").at("consistency-models");
+  } catch (const std::exception& error) {
+    throw UsageError(error.what());
+  }
 }
 
 /// Returns the path itself, or the history file in it if it is a directory.
@@ -73,7 +77,7 @@ int check_command(const Arguments& args) {
                 << checker.name << '\n';
     }
     return exit_status_of(results.verdict);
-  } catch (const std::exception& error) {
+  } catch (const HistoryError& error) {
     throw UsageError(fmt::format("{}: {}", name, error.what()));
   }
 }

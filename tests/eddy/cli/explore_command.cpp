@@ -38,14 +38,14 @@ std::string pluralize(std::uint64_t number, const std::string& noun) {
   return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
 
-/// Returns what is printed last about an exploration.
+/// Formats the verdict of an exploration.
 std::string format_conclusion(const Exploration& found) {
   const std::string all = pluralize(found.schedules, "schedule");
   if (const auto& failure = found.failure)
     return fmt::format("fails       a schedule with {}, after {}: {}\nagain       {}",
                        pluralize(failure->schedule.size(), "deviation"), all, failure->anomalies,
                        schedule_command(failure->test, failure->schedule));
-  if (found.interrupted) return "interrupted " + all + " pass so far";
+  if (found.interrupted) return "interrupted after " + all + "; none failed";
   if (found.levels[0].inconclusive > 0)
     return "unknown     some type of operation never succeeded, even in the regular schedule";
   if (found.verdict == Verdict::unknown)

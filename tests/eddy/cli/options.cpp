@@ -31,10 +31,9 @@ std::vector<Flag> test_flags(TestOptions& test) {
       {"latency", "MS", &test.latency_ms, "mean latency between nodes, and to services"},
       with_choices({"latency-dist", "NAME", &test.latency_distribution, "latency distribution"},
                    {"constant", "uniform", "exponential"}),
-      with_choices({"delivery", "MODE", &test.delivery,
-                    "with hol, a message in flight delays later ones, as in Maelstrom; with ideal, "
-                    "it does not. Values"},
-                   {"hol", "ideal"}),
+      with_choices(
+          {"delivery", "MODE", &test.delivery, "head-of-line blocking, as in Maelstrom, or none"},
+          {"hol", "ideal"}),
       {"lateness", "MS", &test.lateness_ms,
        "simulate a busy machine by delaying wake-ups; MS is the 95th percentile"},
       with_choices({"nemesis", "FAULT,...", &test.faults, "faults to inject"}, fault_names()),

@@ -28,7 +28,7 @@ void log_network_event(const Test& test, const NetworkEvent& event, Time origin)
                            event.message_id, dump_json(event.message));
 }
 
-/// A trial, and the directory that has its files.
+/// A trial, and the directory that stores its files.
 class SavedTrial {
  public:
   SavedTrial(const Test& test, const SaveOptions& options, Store& store,
@@ -70,8 +70,8 @@ class SavedTrial {
     write_results();
   }
 
-  /// Prints the results, and writes the report. Returns the exit status.
-  int show() {
+  /// Prints the results, shrinks a failure, and writes the report. Returns the exit status.
+  int finish() {
     std::cout << format_summary(trial_) << std::flush;
     const bool is_shrunk = !options_.no_shrink && can_shrink(trial_) && try_shrinking();
     if (is_shrunk)
@@ -147,12 +147,12 @@ class SavedTrial {
       return false;
     }
 
-    std::cout << (was_interrupted ? "smallest    (until the interrupt) " : "smallest    ")
+    std::cout << (was_interrupted ? "smallest    (shrinking was interrupted) " : "smallest    ")
               << failure_summary(smallest.trial_.results) << '\n';
     if (test.targeted && !was_interrupted)
       std::cout << "faults      "
-                << (test.faults.empty() ? "none are needed"
-                                        : "it needs " + join(fault_names(test.faults), ", "))
+                << (test.faults.empty() ? "none required"
+                                        : "required: " + join(fault_names(test.faults), ", "))
                 << '\n';
     smallest.show_details();
     return true;
@@ -173,7 +173,7 @@ int run_and_show(const Test& test, const SaveOptions& options) {
   SavedTrial saved(test, options, store, store.directory());
   const auto run = [&] {
     saved.run();
-    return saved.show();
+    return saved.finish();
   };
   if (!test.simulate) return run();
 
@@ -181,7 +181,7 @@ int run_and_show(const Test& test, const SaveOptions& options) {
   const JobResult job = run_job(run);
   if (job.error.empty()) return job.value;
   saved.record_error(job.error);
-  return saved.show();
+  return saved.finish();
 }
 
 }  // namespace eddy

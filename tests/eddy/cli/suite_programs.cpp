@@ -12,8 +12,8 @@
 namespace eddy {
 namespace {
 
-/// The words that programs for a challenge have in their names. Each matches the beginning of a
-/// word, or a whole word if it ends in a dash.
+/// Keywords that identify a challenge in a program's name. Each matches the beginning of a word, or
+/// a whole word if it ends in a dash.
 struct ChallengeNames {
   std::string number;
   std::string workload;
@@ -47,7 +47,7 @@ std::string normalize_name(const std::string& name) {
   return text + '-';
 }
 
-/// Returns the challenge that a normalized name is about, or null. Words take precedence over
+/// Returns the challenge that a normalized name refers to, or null. Words take precedence over
 /// numbers, because some authors number their programs from 1 to 14.
 const ChallengeNames* find_challenge(const std::string& name) {
   for (const ChallengeNames& challenge : challenge_names)

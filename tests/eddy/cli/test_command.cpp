@@ -39,7 +39,7 @@ void print_coverage(const SeedResults& results) {
       untried.push_back(fault_kind(fault).name);
   }
   if (!counts.empty()) std::cout << "faults      " << join(counts, ", ") << '\n';
-  if (!untried.empty()) std::cout << "not tried   " << join(untried, ", ") << '\n';
+  if (!untried.empty()) std::cout << "not tried   " << join(untried, ", ") << " (or no effect)\n";
 }
 
 /// Runs a sweep or fuzzes, and shows the first seed that fails. Returns the exit status.
@@ -48,9 +48,9 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOption
   const Test& base = tests.base;
   const SeedResults results = search_seeds(tests, limits, ProgressLine().callback());
 
-  std::cout << fmt::format("tests       {} passed, {} inconclusive, {} failed, from seed {} on{}\n",
+  std::cout << fmt::format("tests       {} passed, {} inconclusive, {} failed (first seed: {}{})\n",
                            results.passed, results.inconclusive.size(), results.failed.size(),
-                           base.seed, results.interrupted ? " (interrupted)" : "");
+                           base.seed, results.interrupted ? "; interrupted" : "");
   if (results.failed.empty() && results.passed > 0) {
     print_coverage(results);
     if (base.spec->has_transactions)

@@ -8,7 +8,7 @@
 namespace eddy {
 namespace {
 
-/// As in Maelstrom, the client that sends `init` stays for a moment after the reply.
+/// As in Maelstrom, the client that sends `init` stays connected briefly after the reply.
 constexpr Time init_client_linger = 20ms;
 
 constexpr const char* duplicate_init_ok_advice =
@@ -161,11 +161,10 @@ void Cluster::handle_output(Member& member, Message message) {
   }
   for (const std::string& name : {message.src, message.dest})
     if (!network_.has_endpoint(name))
-      sender.fail(
-          FailureKind::unknown_destination,
-          fmt::format("sent a message {} nobody: there is no '{}' in the network{}",
-                      name == message.src ? "in the name of" : "to", name, maelstrom_continues),
-          dump_json(message));
+      sender.fail(FailureKind::unknown_destination,
+                  fmt::format("sent a message with an unknown `{}`, '{}'{}",
+                              name == message.src ? "src" : "dest", name, maelstrom_continues),
+                  dump_json(message));
   if (message.src != sender.id()) {
     SpoofedSenders& spoofed = violations_.spoofed_senders[sender.id()];
     if (spoofed.count == 0) spoofed = {.first = message, .time = loop_.now()};

@@ -16,7 +16,7 @@ namespace eddy {
 /// The client that sends `init`.
 inline const std::string init_client = "c0";
 
-/// A node whose output is ignored, as in Maelstrom. Usually it replied to a client that had left.
+/// A node whose output is ignored, as in Maelstrom. Usually it replied to a disconnected client.
 struct Silenced {
   std::string node;
   Time time;           ///< by the event loop's clock

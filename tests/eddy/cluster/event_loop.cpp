@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "tests/eddy/check/findings.hpp"
 #include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
@@ -19,7 +20,7 @@ void EventLoop::run() {
 
 Time EventLoop::next_timer() const {
   const auto due = timers_.next_due();
-  if (!due) throw std::logic_error("deadlock: no timer is pending, and the test has not ended");
+  if (!due) throw InternalError("no timer is pending, and the test has not ended");
   return *due;
 }
 

@@ -48,7 +48,7 @@ class EventLoop {
  protected:
   /// Runs the callbacks that are due next.
   virtual void run_once() = 0;
-  /// Returns when the next timer is due. Throws std::logic_error if there is none.
+  /// Returns when the next timer is due. Throws InternalError if there is none.
   Time next_timer() const;
 
   glomers::Timers timers_;

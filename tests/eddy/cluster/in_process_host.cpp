@@ -75,7 +75,8 @@ void InProcessHost::run_step(const std::function<void()>& step) {
     step();
   } catch (const glomers::InvariantError& error) {
     node_->log(error.what());
-    fail(FailureKind::broken_invariant, "broke: " + error.invariant, "", error.invariant);
+    fail(FailureKind::broken_invariant, "violated an invariant: " + error.invariant, "",
+         error.invariant);
   }
   last_step_ = node_->now();
   for (Message& message : node_->take_output()) on_message_(std::move(message));

@@ -7,7 +7,7 @@ namespace eddy {
 namespace {
 
 struct InjectedFault {
-  Json value;  ///< what it does, for the history
+  Json value;  ///< a description for the history
   Heal heal;
 };
 
@@ -45,8 +45,8 @@ Cut ring_of_majorities(const Strings& ring) {
 }
 
 /// Draws one of Maelstrom's partitions (jepsen.nemesis.combined). "one" isolates a node, "majority"
-/// splits the cluster in half, "minority-third" isolates less than a third (nobody below four
-/// nodes), and "majorities-ring" lets each node receive from a different majority.
+/// splits the cluster in half, "minority-third" isolates less than a third (none if there are fewer
+/// than four), and "majorities-ring" lets each node receive from a different majority.
 Partition draw_partition(Strings nodes, Random& random) {
   const auto shape = random.below(4);
   random.shuffle(nodes);
@@ -157,7 +157,7 @@ InjectedFault crash_node(Cluster& cluster, const std::string& node) {
   return {Json::array({node}), nullptr};
 }
 
-/// Lets each clock run up to a tenth too fast or too slow.
+/// Skews each clock by up to 10%.
 InjectedFault skew_clocks(Cluster& cluster, Random& random) {
   Json rates = Json::object();
   for (const std::string& node : cluster.ids()) {

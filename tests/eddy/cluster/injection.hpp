@@ -1,6 +1,6 @@
 #pragma once
 
-// What each kind of fault does to the network and the nodes. A nemesis decides when it happens.
+// Applies faults to the network and the nodes. A nemesis decides when.
 
 #include <functional>
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace eddy {
 
-/// What faults act on, and with which settings.
+/// The targets and settings of faults.
 struct FaultContext {
   EventLoop& loop;
   Network& network;
@@ -30,7 +30,7 @@ using Heal = std::function<void()>;
 Heal inject(const FaultKind& kind, const FaultContext& context, Random& random,
             const std::string& victim = "");
 
-/// Returns the most nodes that crash-stop may kill: a minority, or one of two.
+/// Returns how many nodes crash-stop may kill: a minority, or one of two.
 inline std::size_t max_crashes(std::size_t node_count) {
   return node_count == 2 ? 1 : (node_count - 1) / 2;
 }

@@ -9,7 +9,7 @@
 namespace eddy {
 
 struct ModuleState {
-  /// What a node needs to be isolated from the others, cheapest first.
+  /// The ways to isolate a node from the others, cheapest first.
   enum class Needs {
     nothing,
     own_copy,    ///< of the module, for its static variables

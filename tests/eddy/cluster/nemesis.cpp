@@ -156,7 +156,7 @@ void TargetedNemesis::choose_victim(TargetedFault& fault, const std::string& sen
   const auto choice = fault.random.below(5);
   std::string victim = sender;
   if (choice < 2 && busiest != activity_.end()) victim = busiest->first;
-  if (choice == 4) victim.clear();  // the fault draws its nodes, and may take several
+  if (choice == 4) victim.clear();  // the fault picks its own nodes, possibly several
   const Time delay = fault.random.chance(0.5) ? Time(0) : log_uniform(1ms, 64ms, fault.random);
   begin_after(fault, victim, delay, draw_duration(fault));
 }

@@ -51,7 +51,7 @@ class Nemesis {
 /// changes its role or makes a promise. A fault may wait for one and hit its sender at once.
 class TargetedNemesis {
  public:
-  /// Gaps and durations range from a fraction of the interval to a few times that.
+  /// Gaps and durations range from a fraction of the interval to a few intervals.
   TargetedNemesis(const FaultContext& context, Random random)
       : context_(context), seed_(random.next()) {}
 

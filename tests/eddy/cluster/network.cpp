@@ -102,8 +102,8 @@ Time Network::draw_latency(const Envelope& envelope) {
   return latency;
 }
 
-/// Delays a message by up to a few seconds. Half of the messages then also wait until the receiver
-/// sends something to their sender, so that they arrive just when a reply is expected.
+/// Delays a message by up to a few seconds. Half of these then also wait until the receiver sends
+/// something to their sender, so that they arrive just when a reply is expected.
 void Network::hold_back(const Envelope& envelope) {
   static constexpr Time max_wait_for_request = 2s;
   const Time delay = log_uniform(32ms, 4s, random_);

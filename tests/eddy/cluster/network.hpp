@@ -38,7 +38,7 @@ struct Traffic {
   Json to_json() const;
 };
 
-/// What happened to a message.
+/// An event in the life of a message.
 struct NetworkEvent {
   enum class Kind { sent, received, lost };
   Kind kind;

@@ -10,7 +10,7 @@
 namespace eddy {
 namespace {
 
-/// Whether Maelstrom's Go library has logged the line for a message.
+/// Whether the line is routine logging by Maelstrom's Go library.
 bool logs_message(const std::string& line) {
   return contains(line, "Received {") || contains(line, "Sent {") ||
          (contains(line, " Node ") && line.ends_with(" initialized"));

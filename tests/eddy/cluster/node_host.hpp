@@ -1,6 +1,6 @@
 #pragma once
 
-// The interface through which a cluster runs one node, and what its implementations share.
+// The interface through which a cluster runs one node, and helpers for its implementations.
 
 #include <cmath>
 #include <deque>
@@ -56,7 +56,7 @@ class NodeLog {
 
   /// Returns the last 20 lines, each truncated to 64 KiB. If the node has written more than that
   /// since its last message, drops lines from the middle: some languages print the error before the
-  /// stack trace, others after it. Omits the lines in which Maelstrom's Go library logs a message.
+  /// stack trace, others after it. Omits the routine logging of Maelstrom's Go library.
   std::deque<std::string> last_lines() const;
 
  private:
@@ -109,7 +109,7 @@ class NodeHost {
                          const std::string& invariant = "");
 
  protected:
-  /// Adds to the log what the node has written since the last call.
+  /// Appends the node's new output to the log.
   virtual void read_log() {}
 
   const std::string id_;

@@ -13,7 +13,7 @@ using glomers::Message;
 /// The network calls it around each delivery, and an in-process host around a node's timers.
 class Scheduler {
  public:
-  /// What happens to a message that its receiver is ready to handle.
+  /// The fate of a message that its receiver is ready to handle.
   enum class Action { deliver, drop, duplicate, hold };
 
   virtual ~Scheduler() = default;

@@ -22,7 +22,7 @@ std::string key_of(const Message& request) {
   return canonical_text(field(request, "key"));
 }
 
-/// What a request does to a key.
+/// The effect of a request on a key.
 struct KvStep {
   std::optional<Json> reply;      ///< nullopt if the request's type is unknown
   const Json* written = nullptr;  ///< the key's new value, in the request
@@ -53,7 +53,7 @@ class SequentialMap {
   std::optional<Json> operator()(const Message& request) {
     std::uint64_t& seen = last_seen_[request.src];
     const std::uint64_t drawn = seen + random_.below(newest_ - seen + 1);
-    // For a state that is no longer stored, a later one is used.
+    // If the state is no longer stored, uses a later one.
     const std::uint64_t state = newest_ - (newest_ - drawn) % std::min(newest_ + 1, states_stored);
     Versions& versions = versions_[key_of(request)];
     const Json* const value = value_in(versions, state);

@@ -45,13 +45,13 @@ bool mentions_key(const Json& json, const std::string& key) {
   return false;
 }
 
-/// What the messages show about a finding.
+/// The cause of a finding, as inferred from the messages.
 struct Cause {
-  std::string text;                        ///< empty if they show nothing
+  std::string text;                        ///< empty if there is no evidence
   const LoggedMessage* message = nullptr;  ///< the message that the text refers to, if any
 };
 
-/// Says how the last attempt to send a value failed, and when its link recovered.
+/// Describes how the last attempt to send a value failed, and when its link recovered.
 std::string describe_attempts(const std::vector<const LoggedMessage*>& attempts,
                               const std::vector<FaultSpan>& faults, Time began) {
   const LoggedMessage& last = *attempts.back();

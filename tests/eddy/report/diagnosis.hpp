@@ -7,8 +7,9 @@
 
 namespace eddy {
 
-/// Adds what the messages show to the trial's explanations, notes or error: why a value was lost,
-/// for example, or which message a node received last before it died. Never changes the verdict.
+/// Adds evidence from the messages to the trial's explanations, notes or error: why a value was
+/// lost, for example, or which message a node received last before it died. Never changes the
+/// verdict.
 void add_causes(const MessageLog& log, Trial& trial);
 
 }  // namespace eddy

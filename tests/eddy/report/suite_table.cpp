@@ -95,7 +95,7 @@ void set_results(const Json& results, SuitePart& part) {
     if (results.contains(path_of(name)) &&
         std::ranges::count(part.limits, name, &Metric::name) == 0)
       part.metrics.push_back({name});
-  bool exceeds_count = false;  // of messages or bytes, which never earns a rerun
+  bool exceeds_count = false;  // of messages or bytes, which a rerun would not change
   for (Metric& metric : part.metrics) {
     const Json value = results.value(path_of(metric.name), Json());
     if (value.is_number()) metric.value = value.get<double>();

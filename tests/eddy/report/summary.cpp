@@ -19,8 +19,7 @@ std::string verdict_lines(const Results& results) {
       text += fmt::format("{:12}{}\n", i == 0 ? "why" : "",
                           join(format_explanation(explanations[i]), "\n              - "));
     if (explanations.size() > max_explanations)
-      text += fmt::format("{:12}and {} more, see the report\n", "",
-                          explanations.size() - max_explanations);
+      text += fmt::format("{:12}and {} more\n", "", explanations.size() - max_explanations);
   }
   for (const std::string& note : results.notes) text += "note        " + note + '\n';
   if (results.passed())

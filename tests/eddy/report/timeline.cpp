@@ -31,8 +31,8 @@ std::string describe_in_timeline(const Op& op) {
   return op.error.is_null() ? text : text + ", " + short_json(op.error);
 }
 
-/// Removes the fields that only count messages or time from consecutive bodies of one type: those
-/// that change in most bodies, and more often than the history's events can explain.
+/// Removes counters and timestamps from consecutive bodies of one type: fields that change in most
+/// bodies, and more often than the history's events can explain.
 void erase_counters(std::vector<Json>& bodies, std::size_t history_size) {
   std::map<std::string, std::size_t> changes;  // by field
   for (std::size_t i = 1; i < bodies.size(); ++i)

@@ -5,12 +5,12 @@
 
 namespace eddy {
 
-MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random stream, Random nemesis,
+MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random load, Random nemesis,
                      Random targeted_nemesis)
     : context_(context),
       test_(context.test),
       workers_(workers),
-      random_(stream),
+      random_(load),
       faults_{context.loop,
               context.network,
               context.cluster,

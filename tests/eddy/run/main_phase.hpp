@@ -14,7 +14,7 @@ namespace eddy {
 /// that finds no idle worker waits for one, and delays those after it.
 class MainPhase {
  public:
-  MainPhase(const TrialContext& context, Workers& workers, Random stream, Random nemesis,
+  MainPhase(const TrialContext& context, Workers& workers, Random load, Random nemesis,
             Random targeted_nemesis);
 
   /// Once the time limit has passed and the last operation has completed, heals all faults that

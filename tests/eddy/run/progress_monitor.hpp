@@ -31,7 +31,7 @@ class ProgressMonitor {
     last_types_[message.dest] = type_of(message.body);
   }
 
-  /// Called while a thread of the node computes without a system call.
+  /// Called while a thread of the node runs without making system calls.
   void on_computing(const std::string& node) { sample(node, "keeps computing"); }
 
  private:

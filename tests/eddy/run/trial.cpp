@@ -82,7 +82,7 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
          "Program::has_heartbeats. Probes for a crashed node must back off to a few per second.");
   expect("convergence", trial.converged,
          "120 s after the last operation, nodes returned different values or did not reply.");
-  // The history says which links worked only for partitions. Under targeted ones, a node may
+  // Only for partitions does the history record which links worked. Under targeted ones, a node may
   // legitimately wait for them to heal.
   const bool has_deadlines =
       test.faults.empty() || (test.faults == Faults{FaultId::partition} && !test.targeted);

@@ -41,7 +41,7 @@ void Worker::fail_over() {
   const Strings& nodes = context_.cluster.ids();
   auto position = static_cast<std::size_t>(std::ranges::find(nodes, node_) - nodes.begin());
   while (context_.cluster.is_gone(node_)) node_ = nodes[++position % nodes.size()];
-  if (needs_client_) return;  // it is a new process already
+  if (needs_client_) return;  // it already has a new process number
   needs_client_ = true;
   process_ += context_.test.worker_count;
   // The client stays in the network, as a survivor may still reply to a forwarded request.

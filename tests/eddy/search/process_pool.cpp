@@ -14,6 +14,7 @@
 #include <thread>
 #include <utility>
 
+#include "tests/eddy/check/findings.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/workloads/usage_error.hpp"
 
@@ -89,7 +90,9 @@ class Pool {
       } catch (const UsageError& error) {
         line["usage_error"] = error.what();
       } catch (const std::system_error& error) {
-        line["system_error"] = error.what();
+        line["fatal_error"] = error.what();
+      } catch (const InternalError& error) {
+        line["fatal_error"] = error.what();
       } catch (const std::exception& error) {
         line["error"] = error.what();
       }
@@ -107,7 +110,7 @@ class Pool {
       Json line = parse_json(text);
       if (line["cannot_print"] == true) std::cout.setstate(std::ios::badbit);
       if (line.contains("usage_error")) throw UsageError(line.value("usage_error", ""));
-      if (line.contains("system_error")) throw std::runtime_error(line.value("system_error", ""));
+      if (line.contains("fatal_error")) throw std::runtime_error(line.value("fatal_error", ""));
       if (!on_result_(process.next, {line["value"], line.value("error", "")})) return false;
       process.next += step_;
     }

@@ -24,8 +24,9 @@ using OnResult = std::function<bool(std::uint64_t number, const JobResult& resul
 /// and `on_wait` at least once per second. If a node crashes, exits, hangs or throws in a job, that
 /// job's result is an error.
 ///
-/// A UsageError or std::system_error in a job is not the node's fault, so it ends all jobs and is
-/// thrown here, the latter as std::runtime_error. Also throws Interrupted; see catch_interrupts().
+/// A UsageError, InternalError or std::system_error is not the node's fault, so it ends all jobs
+/// and is thrown here, the last two as std::runtime_error. Also throws Interrupted; see
+/// catch_interrupts().
 void run_jobs(
     std::uint64_t count, std::uint64_t processes, const Job& job, const OnResult& on_result,
     const std::function<void()>& on_wait = [] {});

@@ -7,8 +7,8 @@
 
 #include "tests/eddy/check/results.hpp"
 
-// What all searches have in common. A search runs many trials, and is invalid if one of them fails.
-// It is valid only if few were inconclusive (see Results::is_inconclusive()).
+// Types shared by sweeps, fuzzing and exploration. A search runs many trials, and is invalid if one
+// of them fails. It is valid only if few were inconclusive (see Results::is_inconclusive()).
 
 namespace eddy {
 
@@ -18,7 +18,7 @@ enum class SearchKind { sweep, fuzz, exploration };
 inline bool is_conclusive(SearchKind kind, std::uint64_t passed, std::uint64_t inconclusive) {
   const std::uint64_t total = passed + inconclusive;
   if (kind == SearchKind::exploration) return inconclusive <= passed;
-  // Up to 5% of the generated tests are too harsh for any node.
+  // About 5% of generated tests are too harsh for any node. Allow 10%, plus 3 for short runs.
   if (kind == SearchKind::fuzz) return inconclusive < passed && inconclusive <= 3 + total / 10;
   return passed > 0 && inconclusive <= std::max<std::uint64_t>(1, total / 20);
 }
@@ -29,7 +29,7 @@ struct Conclusion {
   Strings notes;  ///< about the options and the nodes
 };
 
-/// Receives a line that says how far a search has come.
+/// Receives a line that describes a search's progress.
 using OnProgress = std::function<void(const std::string&)>;
 
 }  // namespace eddy

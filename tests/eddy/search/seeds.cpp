@@ -143,7 +143,7 @@ Test SeedTests::test_for_seed(std::uint64_t seed) const {
 
   // The nodes' timeouts are unknown, so each test draws its own time scale. Most rates are low,
   // because per CPU second extra faults find more bugs than extra operations. Tests are short,
-  // because a restart takes longer the more a node has stored.
+  // because restarts get slower as a node's data grows.
   const double interval_s =
       one_of({0.25, 0.25, 0.5, 0.5, 0.5, 0.5, 1.0, 1.0, 1.0, 1.0, 2.0, 2.0, 4.0, 8.0}, random);
   test.rate = one_of({4, 8, 8, 8, 16, 16, 16, 50}, random) / std::max(1.0, interval_s);

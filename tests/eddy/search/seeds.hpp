@@ -15,7 +15,7 @@ namespace eddy {
 
 /// The tests of a sweep or of fuzzing.
 struct SeedTests {
-  /// Has the first seed. Fuzzing uses its workload and its program, and chooses among its faults.
+  /// Holds the first seed. Fuzzing uses its workload and program, and chooses among its faults.
   Test base;
   SearchKind kind = SearchKind::sweep;
   int node_count = 0;  ///< for fuzzing; if 0, each test picks its own
@@ -36,7 +36,7 @@ struct SeedResults : Conclusion {
   std::set<std::uint64_t> inconclusive;
   std::map<std::uint64_t, std::string> failed;  ///< why each of these seeds failed
 
-  // What the seeds that passed have covered.
+  // Coverage of the seeds that passed.
   double load_s = 0;  ///< in virtual time
   std::uint64_t operations = 0;
   FaultCounts faults;

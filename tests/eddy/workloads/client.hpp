@@ -1,7 +1,6 @@
 #pragma once
 
-// What the clients of all workloads share: sending a request, checking its reply, and completing
-// the operation.
+// Helpers for clients: send a request, check the reply, and complete the operation.
 
 #include <algorithm>
 #include <functional>
@@ -63,7 +62,7 @@ bool is_list_of(const Json& json) {
   return json_type::list.matches(json) && std::all_of(json.begin(), json.end(), matches);
 }
 
-/// What a successful reply must look like. Its type must be the request's type with "_ok" appended.
+/// The schema of a successful reply. Its type must be the request's type with "_ok" appended.
 /// Besides `field`, it may have only in_reply_to and msg_id.
 struct ReplySchema {
   const char* field = nullptr;  ///< contains the result; null if there is none

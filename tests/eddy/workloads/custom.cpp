@@ -49,7 +49,8 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
   constexpr std::size_t max_line_bytes = 1 << 20;
   constexpr std::size_t max_log_bytes = 2000;
   constexpr Time max_silent_wait = 3s;
-  // A file and not a pipe: the program may write before it has read everything, or read nothing.
+  // Use a file rather than a pipe: the program may write before it has read everything, or read
+  // nothing.
   const File in = temporary_file(input);
   ProgramOutput out, log;
   ChildProcess program(command, {fileno(in.get()), out.pipe.write_end, log.pipe.write_end});
@@ -62,7 +63,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
   const auto started = std::chrono::steady_clock::now();
   bool has_reported_wait = false;
   for (bool has_exited = false; !has_exited;) {
-    // The pipes do not show the exit, because the program's children may keep them open.
+    // End of file does not signal the exit: the program's children may keep the pipes open.
     pollfd outputs[] = {{out.pipe.read_end, POLLIN, 0}, {log.pipe.read_end, POLLIN, 0}};
     poll(outputs, 2, 2);
     has_exited = program.has_exited();
@@ -86,7 +87,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
   if (WIFSIGNALED(status))
     return failure(std::string("was ended by a signal: ") + strsignal(WTERMSIG(status)));
   if (status == 0) return "";
-  return failure(fmt::format("exited with status {} instead of 0", WEXITSTATUS(status)));
+  return failure(fmt::format("exited with status {}", WEXITSTATUS(status)));
 }
 
 /// The requests that a command has printed.
@@ -157,8 +158,8 @@ bool repeats_request(const Json& asked, const Json& replied) {
   return std::equal(asked.begin(), asked.end(), replied.begin(), replied.end(), repeats_request);
 }
 
-/// The value of an operation that succeeded has the fields of both the request and the reply, so
-/// that a checker rarely needs more than this one op.
+/// A successful operation's value combines the fields of the request and the reply, so that a
+/// checker rarely needs the invocation.
 void custom_client(const Invocation& invocation, ClientPort& port, Done done) {
   Request request = {body_of(invocation), {.allows_extra_fields = true}};
   call(port, invocation, request, done, [done, value = invocation.value](const Json& reply) {
@@ -241,7 +242,7 @@ CheckResult check_with(const std::string& file, const History& history) {
 }  // namespace
 
 WorkloadSpec custom_workload(const std::string& file) {
-  // The name is also that of a directory in the store, beside the link `latest`.
+  // The name is also used for a directory in the store, next to the link `latest`.
   std::string name = std::filesystem::path(file).stem();
   if (name.starts_with('.') || name == "latest") name = "workload-" + name;
   const auto check = [file](const auto& history, const auto&) { return check_with(file, history); };

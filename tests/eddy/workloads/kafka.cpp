@@ -141,8 +141,8 @@ class KafkaGenerator {
         p_assign_(options.strict ? 1.0 / 6 : 1.0 / 64),
         pool_(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key) {}
 
-  /// Generates sends and polls in equal parts. Occasionally an operation is preceded by an assign
-  /// of its key.
+  /// Generates sends and polls with equal probability. Occasionally an operation is preceded by an
+  /// assign of its key.
   Invocation next(int /*worker*/, Random& random) {
     if (!upcoming_) upcoming_ = pool_.next(random);
     const std::string key = std::to_string(upcoming_->key);
@@ -199,11 +199,11 @@ class KafkaGenerator {
   }
 
   int worker_count_;
-  /// A client polls and commits only its assigned keys, so with Maelstrom's rare assigns most polls
-  /// of a short test request nothing.
+  /// A client polls and commits only its assigned keys, and Maelstrom rarely assigns any, so most
+  /// polls of a short test would be empty.
   double p_assign_;
   KeyPool pool_;
-  std::optional<KeyPool::Access> upcoming_;  ///< drawn, but put off by an assign
+  std::optional<KeyPool::Access> upcoming_;  ///< generated, but postponed by an assign
   Offsets highest_;                          ///< the highest offset sent or polled
   Offsets unpolled_;                   ///< the highest offset sent, if no poll has returned it
   std::map<int, Consumer> consumers_;  ///< by worker

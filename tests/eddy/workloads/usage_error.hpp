@@ -1,6 +1,6 @@
 #pragma once
 
-// The error for a test that cannot run as the user described it.
+// The exception for invalid options.
 
 #include <stdexcept>
 #include <string>

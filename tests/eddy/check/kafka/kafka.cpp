@@ -68,8 +68,7 @@ void find_lost_writes(const KafkaLog& log, CheckResult& result) {
   }
 }
 
-/// unseen: polls never returned an acknowledged message, up to the end of the history. Returns
-/// their number for each key.
+/// unseen: no poll ever returned an acknowledged message. Returns the count for each key.
 Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
   // Maelstrom quirk: if a key first appears in the last operation, the messages polled from it also
   // count as unseen.
@@ -336,7 +335,7 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
                Symptom::too_little_data);
   const std::vector<int> groups =
       strong_components(graph.digraph, {Phenomenon::g1c, Order::realtime});
-  std::set<int> reported;  // groups of operations that precede each other
+  std::set<int> reported;  // components that have been reported
   for (const Cycle& cycle : find_cycles(
            graph, {{Phenomenon::g1c, Order::data_only}, {Phenomenon::g1c, Order::realtime}})) {
     const int group = groups[cycle.steps[0].from];
@@ -348,7 +347,7 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
     const auto size = std::count(groups.begin(), groups.begin() + graph.txn_count, group);
     result.add(cycle.cycle_class.order == Order::data_only ? "PL-2-cycle-exists"
                                                            : "strong-PL-2-cycle-exists",
-               Sentence("{} operations precede each other.", size));
+               Sentence("{} operations form a dependency cycle.", size));
   }
 }
 

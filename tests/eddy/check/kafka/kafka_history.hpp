@@ -36,7 +36,7 @@ inline void update_max(Offsets& offsets, const std::string& key, std::int64_t of
 struct KafkaLog;
 struct KafkaOp;
 
-/// A message, and what the whole history says about it.
+/// A message, and its sends and polls throughout the history.
 struct KafkaMessage {
   const KafkaLog* log = nullptr;
   Json value;
@@ -66,7 +66,7 @@ struct KafkaLog {
   Sentence name() const { return mention_log(key); }
 };
 
-/// A message as an operation sent or polled it.
+/// A message as seen by one send or poll.
 struct KafkaRecord {
   KafkaMessage* message = nullptr;
   std::optional<std::int64_t> offset;
@@ -98,8 +98,8 @@ struct KafkaEvent {
   bool is_end;
 };
 
-/// The operations of the clients, and the logs that follow from them. They point to each other and
-/// into the History.
+/// The clients' operations, and the logs reconstructed from them. They point to each other and into
+/// the History.
 struct KafkaHistory {
   std::deque<KafkaLog> logs;
   std::deque<KafkaOp> ops;         ///< in order of completion

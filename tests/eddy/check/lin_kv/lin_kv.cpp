@@ -60,8 +60,8 @@ class KeyChecker {
       result.add_strict_only("missing-key", strict.describe(found));
     if (found.verdict == Verdict::unknown)
       result.add_strict_only("missing-key-unknown",
-                             Sentence("the replies that key {} has no value cannot be checked: too "
-                                      "many operations were in flight at once.",
+                             Sentence("cannot check the 'key does not exist' replies for key {}: "
+                                      "too many operations were in flight at once.",
                                       mention_key(key_)));
   }
 
@@ -196,9 +196,9 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
     if (number == keys.size()) keys.emplace_back(key_of(op), /*strict=*/false);
     keys[number].add(op, partner);
   }
-  // Maelstrom's checker sorts the keys, and fails if they have no order.
+  // Maelstrom's checker sorts the keys, and fails if they are not comparable.
   if (keys.size() == 1 && keys[0].key().is_object())
-    throw UncheckableHistory("not-comparable", "an object as key has no order");
+    throw UncheckableHistory("not-comparable", "a key is an object, so the keys cannot be sorted");
   std::ranges::stable_sort(keys, [](const KeyChecker& a, const KeyChecker& b) {
     return compare_values(a.key(), b.key()) < 0;
   });

@@ -159,7 +159,7 @@ class Search {
     return then;
   }
 
-  /// Lets open reads take effect if the register holds their value.
+  /// Linearizes the open reads that match the register's value.
   void settle_reads(Configuration& configuration) const {
     for (const std::uint32_t read : open_reads_) {
       if (!ops_[read].is_enabled(configuration.value) || !configuration.pending.test(slot_[read]))

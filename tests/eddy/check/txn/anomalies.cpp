@@ -112,8 +112,7 @@ void find_internal_nulls(const TxnHistory& history, CheckResult& result) {
   }
 }
 
-/// Returns the version that the first transaction of a data dependency accessed, and the one that
-/// the second did.
+/// Returns the two versions that cause a data dependency.
 std::pair<int, int> versions_of(const TxnHistory& history, const VersionOrder& order,
                                 const Dependency& step) {
   const Txn& from = history.txns[step.from];
@@ -125,7 +124,7 @@ std::pair<int, int> versions_of(const TxnHistory& history, const VersionOrder& o
   throw std::logic_error("a dependency without versions that explain it");
 }
 
-/// Says why one transaction precedes another. `from` and `to` are their names.
+/// Explains why one transaction precedes another. `from` and `to` are their names.
 Sentence explain_step(const TxnHistory& history, const VersionOrder& order, const Dependency& step,
                       const Sentence& from, const Sentence& to) {
   if (step.type == EdgeType::process) return from + " ran before " + to + " in the same process";

@@ -6,7 +6,7 @@
 
 namespace eddy {
 
-/// What a consistency model forbids, in addition to what every model forbids.
+/// A consistency model and the anomalies that it forbids, besides those that all models forbid.
 struct ConsistencyModel {
   std::string name;
   Strings aliases;  ///< Elle's other names, and models that Elle cannot distinguish from this one

@@ -98,7 +98,7 @@ class CausalityChecker {
   void visit_all() {
     std::vector<std::size_t> causes_left;
     std::vector<std::size_t> effects_left;
-    std::priority_queue<int, std::vector<int>, std::greater<>> ready;  // the first to end on top
+    std::priority_queue<int, std::vector<int>, std::greater<>> ready;  // earliest completion on top
     for (int txn = 0; txn < order_.node_count(); ++txn) {
       causes_left.push_back(causes_[txn].size());
       effects_left.push_back(order_.edges(txn).size());

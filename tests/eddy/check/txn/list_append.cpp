@@ -54,7 +54,7 @@ TxnHistory read_append_txns(const History& history) {
     for (const MicroOp& micro_op : txn.completed) {
       if (micro_op.is_write)
         txn.writes.push_back(micro_op.version);
-      else if (txn.ok() || !micro_op.is_null)  // otherwise it is unknown what it read
+      else if (txn.ok() || !micro_op.is_null)  // otherwise its reads are unknown
         reads.insert(micro_op.version);
     }
     txn.reads.assign(reads.begin(), reads.end());
@@ -167,7 +167,7 @@ class ListChecker {
       if (!seen.insert(element).second) repeated.push_back(element);
     if (repeated.empty()) return;
     const Json& first = history_.value_of(repeated[0]);
-    // Elle sorts them, and throws if they have no order.
+    // Elle sorts them, and throws if they are not comparable.
     for (const int element : repeated) compare_values(first, history_.value_of(element));
     result_.add("duplicate-elements",
                 Sentence("{}, which has {} more than once, though it was appended once.",
@@ -244,7 +244,7 @@ class ListChecker {
   CheckResult& result_;
   std::vector<List> longest_;  ///< the longest list that was read, by key
   std::set<int> incompatible_keys_;
-  /// What the ok transactions of each process have read or appended, by key.
+  /// The elements that each process has read or appended in ok transactions, by key.
   std::map<std::int64_t, std::map<int, std::set<int>>> known_;
 };
 

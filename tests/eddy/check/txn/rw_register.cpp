@@ -19,8 +19,7 @@ MicroOp read_register_op(const Op& op, const Json& json, TxnHistory& history) {
           .version = history.intern_version(json[1], json[2])};
 }
 
-/// A transaction depends on others by its first access of a key, if that is a read, and by its last
-/// write of a key.
+/// Only two accesses to a key create dependencies: the first, if it is a read, and the last write.
 void find_external_accesses(const TxnHistory& history, Txn& txn) {
   std::set<int> accessed;          // keys
   std::map<int, int> last_writes;  // by key

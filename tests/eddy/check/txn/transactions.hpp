@@ -7,7 +7,7 @@
 #include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/txn/cycles.hpp"
 
-// What the checkers of registers and lists share: transactions and their dependencies.
+// Transactions and their dependencies, for the register and list checkers.
 // Transactions, keys and versions are numbered from 0.
 
 namespace eddy {
@@ -97,7 +97,7 @@ bool txn_reply_matches(const Json& reply, const Json& request);
 /// For Checker::keys_of.
 std::vector<Json> keys_of_txn(const Op& op);
 
-/// Who accessed each version, and which versions follow it. Indexed by version.
+/// The readers, writers and successors of each version. Indexed by version.
 struct VersionOrder {
   std::vector<std::vector<int>> readers;  ///< only transactions that are in the graph
   std::vector<std::vector<int>> writers;  ///< only transactions that are in the graph

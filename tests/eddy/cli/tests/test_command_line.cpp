@@ -37,7 +37,7 @@ TEST_CASE("the exit status of a test is the verdict") {
   CHECK(eddy.run(simulated + "-w echo --rate 50 -- --bug wrong-echo") == 1);
   CHECK(eddy.run(simulated + "-w broadcast --rate 0") == 2);
   CHECK(eddy.run(simulated + "-w echo -- --bug unknown-destination") == 255);
-  CHECK(contains(eddy.output(), "there is no 'n99'"));
+  CHECK(contains(eddy.output(), "unknown `dest`, 'n99'"));
 }
 
 TEST_CASE("bad arguments have a status of their own, and are named") {
@@ -55,7 +55,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w echo --simulate --seed 18446744073709551616", "--seed"},
       {"test -w echo --seeds 5 --bin " EDDY_BROKEN_NODE, "--simulate"},
       {simulated + "-w echo --time-limt 5", "there is no option --time-limt"},
-      {"test -w echo --bin 'python3 x.py'", "one file, and the program's arguments follow --"},
+      {"test -w echo --bin 'python3 x.py'", "put the node's arguments after --"},
       {simulated + "-w echo --rate inf", "--rate"},
       {simulated + "-w echo --test-count 0", "must be from 1 to"},
       {simulated + "-w echo --store ''", "--store: must not be empty"},
@@ -306,7 +306,7 @@ TEST_CASE("a program is tested as a workload like any other") {
   CHECK(eddy.run(tiny + "--no-shrink") == 1);
   eddy.write("tiny.sh", "#!/bin/sh\nexit 3");
   CHECK(eddy.run(tiny) == 254);
-  CHECK(contains(eddy.output(), "n0` exited with status 3 instead of 0"));
+  CHECK(contains(eddy.output(), "n0` exited with status 3"));
 }
 
 TEST_CASE("each naive node fails as the README of its challenge shows", "[.slow]") {

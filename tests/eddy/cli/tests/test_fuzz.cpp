@@ -28,7 +28,7 @@ TEST_CASE("fuzz shrinks a failure, names its faults, and prints a command that r
   const std::string output = eddy.output();
   INFO(output);
   CHECK(contains(output, "smallest    lost"));
-  CHECK(contains(output, "faults      it needs one-way\n"));
+  CHECK(contains(output, "faults      required: one-way\n"));
   const std::size_t command = output.find(" test -w", output.find("\nagain"));
   CHECK(eddy.run(output.substr(command, output.find('\n', command) - command) + " --no-shrink") ==
         1);

@@ -182,7 +182,7 @@ TEST_CASE("a message from or to an unknown name is a failure") {
   nodes.run_for(1s);
   const Json hello = {{"type", "hello"}};
   CHECK_THROWS_WITH(nodes.n1->send({"n1", "n7", hello}),
-                    ContainsSubstring("sent a message to nobody: there is no 'n7'") &&
+                    ContainsSubstring("sent a message with an unknown `dest`, 'n7'") &&
                         ContainsSubstring(R"("type":"hello")"));
   CHECK_THROWS_AS(nodes.n1->send({"n7", "n1", hello}), NodeFailure);
 }

@@ -112,8 +112,7 @@ TEST_CASE("the load ends with the requests") {
 
 TEST_CASE("a program that prints no requests is refused, with the reason") {
   CHECK(contains(error_of(""), "n0 n1` printed no requests"));
-  CHECK(contains(error_of("echo oh dear >&2; exit 3"),
-                 "` exited with status 3 instead of 0:\noh dear"));
+  CHECK(contains(error_of("echo oh dear >&2; exit 3"), "` exited with status 3:\noh dear"));
   CHECK(contains(error_of("kill -9 $$"), "` was ended by a signal: Killed"));
   CHECK(contains(error_of("echo '{\"type\": \"read\"}'; echo oops"), "` printed line 2, oops: "));
   CHECK(contains(error_of("echo '{\"a\": 1}'"), "a request is an object with a `type`"));
@@ -143,7 +142,7 @@ TEST_CASE("a program's request may be called txn") {
 TEST_CASE("if the check fails, the verdict is unknown") {
   const CheckResult result = check(Program("echo oh dear >&2; exit 1").checker(), {});
   CHECK(result.verdict() == Verdict::unknown);
-  CHECK(contains(first_finding(result), "check` exited with status 1 instead of 0:\noh dear"));
+  CHECK(contains(first_finding(result), "check` exited with status 1:\noh dear"));
 }
 
 TEST_CASE("whatever a checker prints is shown") {
