@@ -65,7 +65,8 @@ int show_schedule(const ExploredTest& test, const Schedule& schedule, const std:
   return run_and_show(test, {.store = store,
                              .no_shrink = true,
                              .command = schedule_command(test, schedule),
-                             .driver = make_driver(test, schedule, log)});
+                             .driver = make_driver(test, schedule, log),
+                             .schedule = job.value});
 }
 
 /// Explores the test, and shows the smallest failure. Returns the exit status.
@@ -114,6 +115,8 @@ int explore_command(const Arguments& args) {
   require(given.contains("workload"), "--workload is missing");
   require(!given.contains("script") || !given.contains("operations"),
           "--script and --operations exclude each other");
+  require(!given.contains("schedule") || !given.contains("deviations"),
+          "--schedule and --deviations exclude each other");
   require(options.node_count > 1 || !options.has_fault(FaultId::partition),
           "--nemesis partition cannot take effect with a single node");
   options.time_limit_s = window_ms / 1000;

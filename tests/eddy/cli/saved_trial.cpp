@@ -102,6 +102,7 @@ class SavedTrial {
     Json json = to_json(trial_.results);
     json["options"] = to_json(test_);
     json["again"] = options_.command;
+    if (options_.driver) json["schedule"] = options_.schedule;
     json["build"] = build_text();
     if (trial_.results.error.empty()) {
       json["net"] = trial_.traffic.to_json();
@@ -123,9 +124,10 @@ class SavedTrial {
   /// seeds and operations. Returns whether the smallest test was shown.
   bool try_shrinking() {
     try {
-      const JobResult job = run_job([&] { return show_smallest(); });
-      if (job.error.empty()) return job.value;
-      throw std::runtime_error(job.error);
+      const JobResult job = run_job([&] { return Json{show_smallest(), store_.has_failed()}; });
+      if (!job.error.empty()) throw std::runtime_error(job.error);
+      if (job.value[1] == true) store_.set_failed();
+      return job.value[0];
     } catch (const Interrupted&) {
       clear_interrupt();
     } catch (const std::exception& error) {

@@ -14,6 +14,7 @@ struct SaveOptions {
   bool no_shrink = false;
   std::string command = {};  ///< reproduces the trial; default: `eddy test ...`
   std::shared_ptr<TrialDriver> driver = nullptr;  ///< for an explored schedule
+  Json schedule = nullptr;                        ///< its deviations in words, for results.json
 };
 
 /// Runs the test, saves it in a new directory of the store, shows it, and returns the exit status.

@@ -59,12 +59,15 @@ const ChallengeNames* find_challenge(const std::string& name) {
 }
 
 /// Returns the letters of the parts that a normalized name mentions: "de" for "-3-d-3-e-".
+/// Of several words, only the one for the latest part counts.
 std::string part_letters(const std::string& name, const ChallengeNames& challenge) {
   std::string by_number, by_word;
   for (std::size_t i = 0; i < challenge.parts.size(); ++i) {
     const char letter = static_cast<char>('a' + i);
     if (contains(name, '-' + challenge.number + '-' + letter + '-')) by_number += letter;
-    if (contains(name, '-' + challenge.parts[i])) by_word += letter;
+    if (!contains(name, '-' + challenge.parts[i])) continue;
+    if (i > 0 && challenge.parts[i] != challenge.parts[i - 1]) by_word.clear();
+    by_word += letter;
   }
   return by_number.empty() ? by_word : by_number;
 }

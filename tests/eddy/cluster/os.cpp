@@ -114,7 +114,7 @@ void execute(Strings command, Streams streams) {
   words.push_back(nullptr);
   execv(words[0], words.data());
   dprintf(STDERR_FILENO, "cannot run %s: %s%s\n", words[0], std::strerror(errno),
-          errno == ENOENT ? " (is its #! line wrong, or does it have a Windows line ending?)" : "");
+          errno == ENOENT ? " (is its #! line wrong?)" : "");
   _exit(127);
 }
 

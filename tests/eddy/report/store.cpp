@@ -37,11 +37,12 @@ Store::Store(const fs::path& root, const std::string& workload)
     fs::create_directory(directory_);
   });
   // Replace the link atomically: another trial may be doing the same.
+  const fs::path link = root / fmt::format("latest.{}", getpid());
   attempt([&] {
-    const fs::path link = root / fmt::format("latest.{}", getpid());
     fs::create_symlink(workload / directory_.filename(), link);
     fs::rename(link, root / "latest");
   });
+  unlink(link.c_str());  // in case it could not be renamed
 }
 
 bool Store::attempt(const std::function<void()>& write) {

@@ -22,6 +22,7 @@ class Store {
   /// Calls `write`, and returns whether it succeeded, that is, threw no std::runtime_error.
   bool attempt(const std::function<void()>& write);
   bool has_failed() const { return has_failed_; }
+  void set_failed() { has_failed_ = true; }  ///< for an error in a forked process
 
  private:
   std::filesystem::path directory_;

@@ -115,8 +115,9 @@ SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
     return limits.keep_going || results.failed.empty();
   };
   const auto on_wait = [&] {
-    on_progress(fmt::format("{}: {} tests passed, {} failed", tests.base.workload, results.passed,
-                            results.failed.size()));
+    const std::string of_all = limits.time_s > 0 ? "" : fmt::format(" of {}", limits.seeds);
+    on_progress(fmt::format("{}: {}{} tests passed, {} failed", tests.base.workload, results.passed,
+                            of_all, results.failed.size()));
   };
   try {
     run_jobs(limits.seeds, limits.processes, job, on_result, on_wait);

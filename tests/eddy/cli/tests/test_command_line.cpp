@@ -55,6 +55,8 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w echo --simulate --seed 18446744073709551616", "--seed"},
       {"test -w echo --seeds 5 --bin " EDDY_BROKEN_NODE, "--simulate"},
       {simulated + "-w echo --time-limt 5", "there is no option --time-limt"},
+      {"suite -- --acks local", "takes no arguments after --"},
+      {"explore -w echo --schedule regular --deviations 3", "exclude each other"},
       {"test -w echo --bin 'python3 x.py'", "put the node's arguments after --"},
       {simulated + "-w echo --rate inf", "--rate"},
       {simulated + "-w echo --test-count 0", "must be from 1 to"},
@@ -124,6 +126,14 @@ TEST_CASE("a verdict that cannot be printed is a failure") {
     CHECK(eddy.run(arguments, "./full ") == 255);
     CHECK(contains(eddy.output(), "cannot write to standard output"));
   }
+}
+
+TEST_CASE("no temporary link remains if the link to the latest trial cannot be replaced") {
+  CommandLine eddy;
+  eddy.write("store/latest/copied", "");
+  CHECK(eddy.run(simulated + "-w echo") == 255);
+  for (const auto& entry : std::filesystem::directory_iterator(eddy.path("store")))
+    CHECK_FALSE(entry.is_symlink());
 }
 
 TEST_CASE("a damaged results.json is named") {

@@ -83,7 +83,7 @@ const std::vector<Stranger>& strangers() {
        invalid,
        {"spoofed-senders: n0 sent ", " messages with a spoofed `src`"}},
       {"no_first_line", echo_test, valid},
-      {"windows_line_ends.py", echo_test, failed, {"exited with status 127", "python3"}},
+      {"windows_line_ends.py", echo_test, refused, {"Windows line endings: sed -i"}},
       {"no_interpreter.py", echo_test, failed, {"is its #! line wrong"}},
       {"garbage_line.py",
        echo_test,

@@ -119,6 +119,7 @@ TEST_CASE("a program's name says which parts it is for") {
   CHECK(program(numbers, "5a", "kafka") == "");
   CHECK(program({"broadcast", "efficient-broadcast"}, "3e", "broadcast") == "efficient-broadcast");
   CHECK(program({"broadcast", "broadcast_bad"}, "3a", "broadcast") == "broadcast");
+  CHECK(program({"efficient-multi-kafka", "multi-kafka"}, "5b", "kafka") == "multi-kafka");
   CHECK(program({"broadcast_c"}, "3e", "broadcast") == "broadcast_c");
   CHECK(program({"broadcast-a", "broadcast-b"}, "3b", "broadcast") == "broadcast-b");
 }
