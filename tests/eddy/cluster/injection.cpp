@@ -215,6 +215,7 @@ Heal inject(const FaultKind& kind, const FaultContext& context, Random& random,
             const std::string& victim) {
   const InjectedFault fault = apply_fault(kind.id, context, victim, random);
   context.record(kind.begin_f, fault.value);
+  if (!fault.heal) return nullptr;
   return [&kind, &context, heal = fault.heal] {
     heal();
     context.record(kind.end_f, nullptr);

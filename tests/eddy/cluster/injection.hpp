@@ -26,7 +26,7 @@ struct FaultContext {
 using Heal = std::function<void()>;
 
 /// Injects and records a fault. It hits `victim`, or random nodes if that is empty. `context` must
-/// outlive the result, which must not be called for a permanent fault.
+/// outlive the result, which is null for a permanent fault.
 Heal inject(const FaultKind& kind, const FaultContext& context, Random& random,
             const std::string& victim = "");
 

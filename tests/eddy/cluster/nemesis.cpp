@@ -45,14 +45,14 @@ void Nemesis::start(const Faults& faults) {
 void Nemesis::suspend() {
   for (ScheduledFault& fault : faults_) {
     context_.loop.cancel(fault.timer);
-    if (fault.kind.has(FaultKind::permanent) && !fault.heal) toggle(fault);
+    if (fault.kind.has(FaultKind::permanent) && !fault.was_injected) toggle(fault);
   }
 }
 
 void Nemesis::stop() {
   suspend();
   for (ScheduledFault& fault : faults_)
-    if (!fault.kind.has(FaultKind::permanent) && fault.heal) toggle(fault);
+    if (fault.heal) toggle(fault);
 }
 
 void Nemesis::schedule(ScheduledFault& fault, Time delay) {
@@ -69,6 +69,7 @@ void Nemesis::toggle(ScheduledFault& fault) {
     fault.heal = nullptr;
   } else if (can_inject(fault.kind, context_.cluster)) {
     fault.heal = inject(fault.kind, context_, random_);
+    fault.was_injected = true;
   }
 }
 

@@ -27,7 +27,8 @@ class Nemesis {
  private:
   struct ScheduledFault {
     const FaultKind& kind;
-    Heal heal = nullptr;  ///< null while the fault is off
+    Heal heal = nullptr;  ///< null while the fault is off, or if it is permanent
+    bool was_injected = false;
     TimerId timer = {};
   };
 

@@ -46,6 +46,9 @@ struct Txn {
 
 /// The transactions of a history. It points into the history.
 struct TxnHistory {
+  TxnHistory() = default;
+  TxnHistory(TxnHistory&&) = default;  ///< not copyable: `successful` points into `txns`
+
   std::vector<Txn> txns;  ///< by completion; those without one at the end
   std::vector<std::reference_wrapper<const Txn>> successful;  ///< those that are ok()
   std::vector<TxnVersion> versions;
