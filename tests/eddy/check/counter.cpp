@@ -210,9 +210,8 @@ CheckResult check_sum_propagation(const History& history, const NetworkInfo& net
     const auto read = completion.value.get<std::int64_t>();
     const auto higher = reached_ns.upper_bound(read);
     if (higher != reached_ns.end() && stale.must_see(invocation, higher->second))
-      stale.add(invocation,
-                Sentence("read {}, less than the sum {} of the adds by", read, higher->first),
-                higher->second);
+      stale.add(invocation, Sentence("read {}, but the adds acknowledged by {} sum to {}", read,
+                                     format_seconds(higher->second), higher->first));
   }
   return stale.result;
 }

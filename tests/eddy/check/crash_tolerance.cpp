@@ -83,7 +83,7 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
   if (checker.check_after_crashes) checker.check_after_crashes(reads, result);
   if (result.verdict() != Verdict::valid) return result;
   for (const Op* op : reads.failed) {
-    if (!op->has_error("key-does-not-exist") && !reads.by_node.contains(op->node))
+    if (!op->is_missing_key() && !reads.by_node.contains(op->node))
       result.add(
           "survivor-unavailable",
           Sentence("{} survived, but completed no final operation: the {} of {} ended with {}.",

@@ -56,6 +56,7 @@ struct Op {
   }
   /// Whether the error has the form [name, ...].
   bool has_error(const std::string& name) const { return error.is_array() && error_name() == name; }
+  bool is_missing_key() const { return has_error("key-does-not-exist"); }
   /// Whether the operation timed out because its reply, which error_text() describes, matched no
   /// request.
   bool had_uncorrelated_reply() const { return has_error(net_timeout) && !error_text().empty(); }

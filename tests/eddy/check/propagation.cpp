@@ -42,11 +42,11 @@ bool StaleReads::must_see(const Op& read, std::int64_t written_ns, const std::st
   return period.reached.begin()->second.size() == period.reached.size();
 }
 
-void StaleReads::add(const Op& read, const Sentence& what, std::int64_t written_ns) {
+void StaleReads::add(const Op& read, const Sentence& what) {
   const std::int64_t connected_ns = std::prev(periods_.upper_bound(read.time_ns))->first;
   const std::string since = connected_ns == INT64_MIN ? "the start" : format_seconds(connected_ns);
-  result.add("stale-read", Sentence("{} {} {}, although the nodes had been connected since {}.",
-                                    client_of(read), what, format_seconds(written_ns), since));
+  result.add("stale-read", Sentence("{} {}, although the nodes had been connected since {}.",
+                                    client_of(read), what, since));
 }
 
 }  // namespace eddy

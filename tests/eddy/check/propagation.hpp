@@ -19,8 +19,8 @@ class StaleReads {
   /// If `node` is empty, this requires all nodes to have been connected.
   bool must_see(const Op& read, std::int64_t written_ns, const std::string& node = "") const;
 
-  /// Reports a stale read. In the sentence, the time of the write follows `what`.
-  void add(const Op& read, const Sentence& what, std::int64_t written_ns);
+  /// Reports a stale read. `what` follows the client's name: "read null from key 3".
+  void add(const Op& read, const Sentence& what);
 
   CheckResult result;
 

@@ -246,10 +246,9 @@ CheckResult check_value_propagation(const History& history, const NetworkInfo& n
     for (const Json& value : completion.value) was_read[numbers.intern(value)] = true;
     for (const auto& [known, number] : acknowledged) {
       if (was_read[number] || !stale.must_see(invocation, known->time_ns, known->node)) continue;
-      stale.add(invocation,
-                Sentence("did not read value {}, which {} had acknowledged at",
-                         mention_value(known->value), mention(*known, known->node)),
-                known->time_ns);
+      stale.add(invocation, Sentence("did not read value {}, which {} had acknowledged at {}",
+                                     mention_value(known->value), mention(*known, known->node),
+                                     format_seconds(known->time_ns)));
     }
   }
   return stale.result;

@@ -95,7 +95,6 @@ class NodeHost {
 
   virtual void deliver(const Message& message) = 0;
 
-  std::deque<std::string> last_log_lines() const { return log_.last_lines(); }
   /// Whether the node has read all its input.
   virtual bool has_read_all() const { return true; }
   /// Returns how many delivered messages are waiting for room in the node's input pipe.

@@ -50,7 +50,7 @@ bool faults_explain(const Trial& trial, const Results& results) {
   if (trial.was_explored) faults = {{nullptr, 0, trial.main_phase.count()}};
   for (const auto& [invocation, op] : completed_ops(trial.history)) {
     if (results.stats.at(op.f).has_success) continue;
-    if (op.has_error("key-does-not-exist") || op.has_error("precondition-failed")) continue;
+    if (op.is_missing_key() || op.has_error("precondition-failed")) continue;
     const std::int64_t since_ns = invocation.time_ns - recovery_time.count(), until_ns = op.time_ns;
     const auto overlaps = [&](const FaultSpan& span) { return span.overlaps(since_ns, until_ns); };
     if (std::ranges::none_of(faults, overlaps)) return false;

@@ -403,9 +403,8 @@ CheckResult check_poll_propagation(const History& history, const NetworkInfo& ne
         !stale.must_see(*lag.poll->invocation, lag.known_since_ns))
       continue;
     stale.add(*lag.poll->invocation,
-              Sentence("polled nothing from {}, where a new message had been waiting since",
-                       mention_log(lag.key)),
-              lag.known_since_ns);
+              Sentence("polled nothing from {}, where a new message had been waiting since {}",
+                       mention_log(lag.key), format_seconds(lag.known_since_ns)));
   }
   return stale.result;
 }

@@ -73,8 +73,7 @@ class KeyChecker {
   /// Whether the reply says that the key has no value.
   static bool found_no_value(const Op& reply) {
     if (reply.type == OpType::ok) return reply.f == "read" && value_of(reply).is_null();
-    return reply.type == OpType::fail && reply.f != "write" &&
-           reply.has_error("key-does-not-exist");
+    return reply.type == OpType::fail && reply.f != "write" && reply.is_missing_key();
   }
 
   /// Throws UncheckableHistory where Maelstrom's checker throws.
@@ -223,7 +222,7 @@ void check_final_keys(const CrashHistory& reads, CheckResult& result) {
     if (completion.f == "write") writes.emplace(completion.value[0], &completion);
   for (const Op* read : reads.failed) {
     const auto write = writes.find(read->value[0]);
-    if (read->has_error("key-does-not-exist") && write != writes.end())
+    if (read->is_missing_key() && write != writes.end())
       result.add(
           finding_kind::lost,
           Sentence("{} did not find key {} at the end, although {} had acknowledged it at {}.",

@@ -181,17 +181,6 @@ Models find_models(const Strings& names) {
   return models;
 }
 
-/// Whether one of the models forbids the anomaly. Does not apply to cycles.
-bool forbids(const Models& models, const std::string& anomaly) {
-  return std::ranges::any_of(models, [&](const ConsistencyModel& model) {
-    if (anomaly == "internal") return model.forbids_internal;
-    if (anomaly == "lost-update") return model.forbids_lost_update;
-    if (anomaly == "causality") return model.forbids_causality;
-    if (anomaly == "cyclic-versions" || anomaly == "duplicate-elements") return true;
-    return model.forbidden_cycles.phenomenon >= Phenomenon::g1c;  // the others are dirty reads
-  });
-}
-
 /// Returns the classes of cycles that the models forbid, sorted for find_cycles().
 std::vector<CycleClass> forbidden_cycles(const Models& models) {
   using enum Phenomenon;
@@ -254,14 +243,20 @@ std::string canonical_model_name(const std::string& name) {
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
                        const CheckOptions& options, CheckResult result) {
   const Models models = find_models(options.consistency_models);
-  find_reads_of_failed_writes(history, result);
-  find_intermediate_reads(history, result);
-  find_lost_updates(history, result);
+  if (std::ranges::any_of(models, &ConsistencyModel::forbids_dirty_reads)) {
+    find_reads_of_failed_writes(history, result);
+    find_intermediate_reads(history, result);
+  } else if (history.has_lists) {
+    for (const char* kind : {"dirty-update", "incompatible-order", "future-read"})
+      result.findings.erase(kind);
+  }
+  if (std::ranges::none_of(models, &ConsistencyModel::forbids_internal))
+    result.findings.erase("internal");
+  if (std::ranges::any_of(models, &ConsistencyModel::forbids_lost_update))
+    find_lost_updates(history, result);
+  if (std::ranges::any_of(models, &ConsistencyModel::forbids_causality))
+    find_causality_violations(history, result);
   find_internal_nulls(history, result);
-  if (forbids(models, "causality")) find_causality_violations(history, result);
-  std::erase_if(result.findings, [&](const auto& entry) {
-    return !entry.second.front().is_strict_only() && !forbids(models, entry.first);
-  });
 
   const TxnGraph graph = build_txn_graph(history, order);
   const std::vector<CycleClass> classes = forbidden_cycles(models);

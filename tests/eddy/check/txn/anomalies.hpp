@@ -14,6 +14,8 @@ struct ConsistencyModel {
   bool forbids_internal = false;
   bool forbids_lost_update = false;
   bool forbids_causality = false;
+
+  bool forbids_dirty_reads() const { return forbidden_cycles.phenomenon >= Phenomenon::g1c; }
 };
 
 const std::vector<ConsistencyModel>& consistency_models();

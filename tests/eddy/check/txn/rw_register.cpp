@@ -225,9 +225,8 @@ CheckResult check_register_propagation(const History& history, const NetworkInfo
       const auto written = written_ns.find(key);
       if (!micro_op[2].is_null() || written == written_ns.end()) continue;
       if (stale.must_see(invocation, written->second))
-        stale.add(invocation,
-                  Sentence("read null from key {}, which had been written at", mention_key(key)),
-                  written->second);
+        stale.add(invocation, Sentence("read null from key {}, which had been written at {}",
+                                       mention_key(key), format_seconds(written->second)));
     }
   }
   return stale.result;

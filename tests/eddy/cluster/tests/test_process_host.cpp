@@ -12,6 +12,11 @@ using namespace eddy;
 
 namespace {
 
+struct HostWithLog : ProcessHost {
+  using ProcessHost::ProcessHost;
+  std::deque<std::string> last_log_lines() const { return log_.last_lines(); }
+};
+
 /// A node that is a shell command.
 struct Shell {
   explicit Shell(const std::string& command)
@@ -44,7 +49,7 @@ struct Shell {
 
   RealLoop loop;
   int received = 0;
-  ProcessHost host;
+  HostWithLog host;
 };
 
 const Message hello = {"n0", "n1", {{"type", "hello"}}};
