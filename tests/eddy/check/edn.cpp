@@ -68,8 +68,8 @@ class EdnReader {
   Json read_map(std::size_t depth) {
     Json map = Json::object();
     while (!skip_closing("}")) {
-      const Json key = read(depth);
-      map[key.is_string() ? key.get<std::string>() : dump_json(key)] = read(depth);
+      const std::string key = key_name(read(depth));
+      map[key] = read(depth);
     }
     return map;
   }

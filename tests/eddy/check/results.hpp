@@ -106,8 +106,7 @@ struct Results {
   /// Whether this test has the same verdict and the same first anomaly as the other.
   bool fails_like(const Results& other) const;
   /// Whether faults left too little to check, and nothing else is wrong. Requires a fault during or
-  /// shortly before each failed operation. In an explored trial, the whole main phase counts as a
-  /// fault.
+  /// shortly before each failed operation. An explored trial's main phase counts as a fault.
   bool is_inconclusive() const;
 };
 

@@ -152,11 +152,6 @@ InjectedFault cut_power(Cluster& cluster, const std::string& victim, Random& ran
   return {changed_files, kill.heal};
 }
 
-InjectedFault crash_node(Cluster& cluster, const std::string& node) {
-  cluster.crash(node);
-  return {Json::array({node}), nullptr};
-}
-
 /// Skews each clock by up to 10%.
 InjectedFault skew_clocks(Cluster& cluster, Random& random) {
   Json rates = Json::object();
@@ -203,8 +198,11 @@ InjectedFault apply_fault(FaultId id, const FaultContext& context, const std::st
       return skew_clocks(cluster, random);
     case FaultId::power_failure:
       return cut_power(cluster, victim, random);
-    case FaultId::crash_stop:
-      return crash_node(cluster, victim_first(cluster.survivors(), victim, random).front());
+    case FaultId::crash_stop: {
+      const std::string node = victim_first(cluster.survivors(), victim, random).front();
+      cluster.crash(node);
+      return {Json::array({node}), nullptr};
+    }
   }
   throw std::logic_error("unknown fault");
 }

@@ -49,8 +49,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
   constexpr std::size_t max_line_bytes = 1 << 20;
   constexpr std::size_t max_log_bytes = 2000;
   constexpr Time max_silent_wait = 3s;
-  // Use a file rather than a pipe: the program may write before it has read everything, or read
-  // nothing.
+  // A pipe could block: the program may write before it has read everything, or read nothing.
   const File in = temporary_file(input);
   ProgramOutput out, log;
   ChildProcess program(command, {fileno(in.get()), out.pipe.write_end, log.pipe.write_end});

@@ -132,7 +132,7 @@ TEST_CASE("no temporary link remains if the link to the latest trial cannot be r
   CommandLine eddy;
   eddy.write("store/latest/copied", "");
   CHECK(eddy.run(simulated + "-w echo") == 255);
-  for (const auto& entry : std::filesystem::directory_iterator(eddy.path("store")))
+  for (const auto& entry : std::filesystem::directory_iterator(eddy.directory() / "store"))
     CHECK_FALSE(entry.is_symlink());
 }
 
