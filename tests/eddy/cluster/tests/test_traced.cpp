@@ -423,8 +423,8 @@ TEST_CASE("a program that breaks off ends the test with the cause") {
 }
 
 TEST_CASE("a program that only computes ends the test", "[computes]") {
-  CHECK(
-      contains(TracedNodes({echo, "while True: pass"}).failure(), "node n1 computes without end"));
+  CHECK(contains(TracedNodes({echo, "while True: pass"}).failure(),
+                 "node n1 appears to be in an infinite loop"));
 }
 
 TEST_CASE("a node that prints without a pause is slowed down, and still replies") {

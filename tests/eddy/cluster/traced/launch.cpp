@@ -1,4 +1,5 @@
-#include "tests/eddy/cluster/traced/launch.hpp"
+// Starts a node's process, and patches its program so that it sees virtual time and the same memory
+// in each run.
 
 #include <linux/sched.h>
 #include <sys/auxv.h>
@@ -228,62 +229,57 @@ std::string why_not_repeatable() {
     return pid > 0 && wait_for_child(pid) == 0;
   }();
   if (is_repeatable) return "";
-  return "a seed may not repeat this run: nodes see the system's process ids, addresses and random "
-         "numbers, because it refuses namespaces, mounts or personality(2)";
+  return "this run may not be reproducible from its seed: nodes see the system's process ids, "
+         "addresses and random numbers, because it refuses namespaces, mounts or personality(2)";
 }
 
-void fork_node(TracedNode& node, const Strings& command, Streams streams, Pipe attached) {
-  const Time start = node.random.between(Time(0), max_start_delay);
-  const Time step =
-      node.pid > 0 ? node.random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
-  *node.page = {node.page->monotonic_ns, (first_wall_clock - Machine::boot_time + step).count(), 0};
-  std::memcpy(reinterpret_cast<char*>(node.page) + code_offset, __start_eddy_clock,
+pid_t TracedNode::fork_process(int index, const Strings& command, Streams streams, Pipe attached) {
+  const Time delay = random.between(Time(0), max_start_delay);
+  const Time step = pid_ > 0 ? random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
+  *page_ = {page_->monotonic_ns, (first_wall_clock - boot_time + step).count(), 0};
+  std::memcpy(reinterpret_cast<char*>(page_) + code_offset, __start_eddy_clock,
               static_cast<std::size_t>(__stop_eddy_clock - __start_eddy_clock));
-  node.status = 0;
-  node.has_program = false;
-  node.time_slice = 1s;
+  exit_status_ = 0;
+  has_program_ = false;
   if (has_in_first_bytes(command[0], 1 << 20, "_ZNSt13random_device"))  // an imported symbol
-    node.nondeterminism =
-        "uses std::random_device, which reads the hardware generator unless given \"/dev/urandom\"";
-
-  const auto& nodes = node.machine.nodes;
-  const auto index = static_cast<pid_t>(std::ranges::find(nodes, &node) - nodes.begin());
-  node.random_pipe.fill(node.random);
-  node.pid = fork_into_namespaces();
-  if (node.pid < 0) node.pid = fork();
-  if (node.pid < 0) throw_errno("fork");
-  if (node.pid > 0) return;
+    add_note(NoteKind::nondeterminism,
+             "uses std::random_device, which reads the hardware generator unless given "
+             "\"/dev/urandom\"");
+  random_pipe.fill(random);
+  pid_t child = fork_into_namespaces();
+  if (child < 0) child = fork();
+  if (child < 0) throw_errno("fork");
+  if (child > 0) return child;
 
   close(attached.write_end);
   char byte = 0;
   if (read(attached.read_end, &byte, 1) != 1) _exit(1);
-  if (getpid() == 1) mount_private_files(node.random_pipe);  // or see why_not_repeatable()
-  if (chdir(node.directory.c_str()) != 0) _exit(1);
+  if (getpid() == 1) mount_private_files(random_pipe);  // or see why_not_repeatable()
+  if (chdir(working_directory.c_str()) != 0) _exit(1);
   if (getpid() == 1 && fork_with_id(index + 2) != 0) {
     // The first process of a namespace is special to the kernel, so it only starts the node.
     syscall(SYS_close_range, 0, ~0U, 0);
     while (wait(nullptr) > 0) continue;
     _exit(0);
   }
-  clean_environment(command[0], node.directory);
+  clean_environment(command[0], working_directory);
   personality(ADDR_NO_RANDOMIZE);
-  install_syscall_filter(node.disk != nullptr);
-  std::this_thread::sleep_for(start);
+  install_syscall_filter(has_disk());
+  std::this_thread::sleep_for(delay);
   execute(command, streams);
 }
 
-void prepare_program(TracedThread& thread) {
-  const pid_t tid = thread.tid;
-  thread.node.has_program = true;
+void TracedNode::on_exec(pid_t tid) {
+  has_program_ = true;
   ptrace(PTRACE_SYSCALL, tid, 0, 0);  // to the end of execve()
   wait_for_child(tid, __WALL);
   std::ifstream auxv(proc_path(tid, "auxv"), std::ios::binary);  // see getauxval(3)
   if (!auxv) throw_errno("reading a program's auxiliary vector");
   for (std::uint64_t entry[2]; auxv.read(reinterpret_cast<char*>(entry), sizeof entry);) {
     const auto [type, value] = entry;
-    if (type == AT_SYSINFO_EHDR) replace_clock(tid, value, thread.node.page_id);
+    if (type == AT_SYSINFO_EHDR) replace_clock(tid, value, page_id_);
     if (type == AT_RANDOM) {
-      const std::uint64_t bytes[] = {thread.node.random.next(), thread.node.random.next()};
+      const std::uint64_t bytes[] = {random.next(), random.next()};
       write_memory(tid, value, bytes, sizeof bytes);
     }
   }

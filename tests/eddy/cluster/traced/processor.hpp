@@ -1,6 +1,6 @@
 #pragma once
 
-// What differs between x86-64 and 64-bit ARM: registers, system calls and a few instructions.
+// The differences between x86-64 and 64-bit ARM: registers, system calls and a few instructions.
 
 #include <elf.h>
 #include <sys/ptrace.h>

@@ -2,6 +2,7 @@
 
 #include <limits.h>
 #include <linux/filter.h>
+#include <linux/futex.h>
 #include <linux/seccomp.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
@@ -9,11 +10,14 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/time.h>
+#include <sys/timerfd.h>
 
-#include "tests/eddy/cluster/traced/file_calls.hpp"
+#include <sstream>
 
 namespace eddy {
 namespace {
+
+namespace fs = std::filesystem;
 
 const Syscalls signalling_calls = {SYS_kill,   SYS_rt_sigqueueinfo,
                                    SYS_tkill,  SYS_rt_tgsigqueueinfo,
@@ -25,6 +29,13 @@ const Syscalls receiving_calls = {SYS_read,    SYS_readv,  SYS_recvfrom,
 // These wait for files, and return 0 after their timeout.
 const Syscalls polling_calls = {SYS_poll,       SYS_ppoll,       SYS_select,      SYS_pselect6,
                                 SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2};
+// With write(), writev() and shared mappings, these are all the ways to change an open file.
+const Syscalls file_changing_calls = {SYS_pwrite64,  SYS_pwritev,        SYS_pwritev2,
+                                      SYS_ftruncate, SYS_fallocate,      SYS_sendfile,
+                                      SYS_splice,    SYS_copy_file_range};
+const Syscalls truncating_calls = {SYS_truncate, SYS_creat, SYS_openat2};
+// Written data is durable when these calls return.
+const Syscalls syncing_calls = {SYS_fsync, SYS_fdatasync, SYS_msync, SYS_sync, SYS_syncfs};
 const Syscalls other_stopping_calls = {
     // clocks, random numbers, and the number of processors
     SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
@@ -59,24 +70,24 @@ Time absolute_deadline(const TracedThread& thread, std::uint64_t address, std::u
   return time == Time::max() ? time : time - thread.node.clock_offset(id);
 }
 
-Time sleep_deadline(const TracedThread& thread, Registers& r, Time now) {
-  if (thread.syscall == SYS_nanosleep) return relative_deadline(thread, r[0], now);
-  if (r[1] & TIMER_ABSTIME) return absolute_deadline(thread, r[2], r[0]);
-  return relative_deadline(thread, r[2], now);
+Time sleep_deadline(const TracedThread& thread, Time now) {
+  if (thread.call() == SYS_nanosleep) return relative_deadline(thread, thread.arg(0), now);
+  if (thread.arg(1) & TIMER_ABSTIME) return absolute_deadline(thread, thread.arg(2), thread.arg(0));
+  return relative_deadline(thread, thread.arg(2), now);
 }
 
 bool inherits_priority(std::uint64_t operation) {
   return operation == FUTEX_LOCK_PI || operation == FUTEX_LOCK_PI2 || operation == FUTEX_UNLOCK_PI;
 }
 
-Time futex_deadline(const TracedThread& thread, Registers& r, Time now) {
-  const auto operation = r[1] & FUTEX_CMD_MASK;
-  if (r[3] == 0) return Time::max();
-  if (operation == FUTEX_WAIT) return relative_deadline(thread, r[3], now);
+Time futex_deadline(const TracedThread& thread, Time now) {
+  const auto operation = thread.arg(1) & FUTEX_CMD_MASK;
+  if (thread.arg(3) == 0) return Time::max();
+  if (operation == FUTEX_WAIT) return relative_deadline(thread, thread.arg(3), now);
   if (operation != FUTEX_WAIT_BITSET && operation != FUTEX_LOCK_PI && operation != FUTEX_LOCK_PI2)
     return Time::max();
-  const bool is_wall = r[1] & FUTEX_CLOCK_REALTIME || operation == FUTEX_LOCK_PI;
-  return absolute_deadline(thread, r[3], is_wall ? CLOCK_REALTIME : CLOCK_MONOTONIC);
+  const bool is_wall = thread.arg(1) & FUTEX_CLOCK_REALTIME || operation == FUTEX_LOCK_PI;
+  return absolute_deadline(thread, thread.arg(3), is_wall ? CLOCK_REALTIME : CLOCK_MONOTONIC);
 }
 
 struct CallTimeout {
@@ -86,63 +97,152 @@ struct CallTimeout {
 };
 
 /// Returns nullopt if the thread's system call has no timeout argument.
-std::optional<CallTimeout> timeout_of(const TracedThread& thread, Registers& r, Time now) {
+std::optional<CallTimeout> timeout_of(const TracedThread& thread, Time now) {
   const auto in_milliseconds = [&](int argument) {
-    const auto ms = static_cast<int>(r[argument]);
+    const auto ms = static_cast<int>(thread.arg(argument));
     return CallTimeout{ms < 0 ? Time::max() : now + ms * 1ms, argument, ~0ULL};
   };
   const auto in_memory = [&](int argument, Time unit = Time(1)) {
-    const std::uint64_t address = r[argument];
+    const std::uint64_t address = thread.arg(argument);
     return CallTimeout{address == 0 ? Time::max() : relative_deadline(thread, address, now, unit),
                        argument};
   };
-  const std::uint64_t call = thread.syscall;
+  const std::uint64_t call = thread.call();
   if (call == SYS_poll) return in_milliseconds(2);
   if (call == SYS_epoll_wait || call == SYS_epoll_pwait) return in_milliseconds(3);
   if (call == SYS_ppoll || call == SYS_rt_sigtimedwait) return in_memory(2);
   if (call == SYS_epoll_pwait2) return in_memory(3);
   if (call == SYS_select) return in_memory(4, 1us);
   if (call == SYS_pselect6) return in_memory(4);
-  if (call == SYS_futex) return CallTimeout{futex_deadline(thread, r, now), 3};
+  if (call == SYS_futex) return CallTimeout{futex_deadline(thread, now), 3};
   return std::nullopt;
 }
 
 /// Emulates the calls that read clocks, random numbers or properties of the machine, and returns
 /// the result. Returns nullopt for all other calls.
-std::optional<std::int64_t> emulate_query(TracedThread& thread, Registers& r, Time now) {
+std::optional<std::int64_t> emulate_query(TracedThread& thread, Time now) {
   TracedNode& node = thread.node;
   const pid_t tid = thread.tid;
-  switch (thread.syscall) {
+  switch (thread.call()) {
     case SYS_clock_gettime:
-      write_time(tid, r[1], now + node.clock_offset(r[0]));
+      write_time(tid, thread.arg(1), now + node.clock_offset(thread.arg(0)));
       return 0;
     case SYS_gettimeofday:
-      write_time(tid, r[0], now + node.clock_offset(CLOCK_REALTIME), 1us);
+      write_time(tid, thread.arg(0), now + node.clock_offset(CLOCK_REALTIME), 1us);
       return 0;
     case SYS_time: {
       const std::int64_t seconds = (now + node.clock_offset(CLOCK_REALTIME)) / 1s;
-      if (r[0] != 0) write_memory(tid, r[0], &seconds, sizeof seconds);
+      if (thread.arg(0) != 0) write_memory(tid, thread.arg(0), &seconds, sizeof seconds);
       return seconds;
     }
     case SYS_getrusage: {  // real CPU usage differs from run to run
       const rusage none = {};
-      write_memory(tid, r[1], &none, sizeof none);
+      write_memory(tid, thread.arg(1), &none, sizeof none);
       return 0;
     }
     case SYS_getrandom: {
-      std::string bytes(std::min<std::size_t>(r[1], 1 << 20), '\0');
+      std::string bytes(std::min<std::size_t>(thread.arg(1), 1 << 20), '\0');
       for (char& byte : bytes) byte = static_cast<char>(node.random.next() >> 32);
-      write_memory(tid, r[0], bytes.data(), bytes.size());
+      write_memory(tid, thread.arg(0), bytes.data(), bytes.size());
       return std::ssize(bytes);
     }
     case SYS_sched_getaffinity: {  // Go and Java start one thread per processor
       const std::uint64_t two_processors = 3;
-      write_memory(tid, r[2], &two_processors, sizeof two_processors);
+      write_memory(tid, thread.arg(2), &two_processors, sizeof two_processors);
       return std::int64_t{sizeof two_processors};
     }
     default:
       return std::nullopt;
   }
+}
+
+/// Sets the kernel's timerfd, and waits until it has expired. Returns false if the process has
+/// closed the file.
+bool set_timer_file(SyscallEmulator::AlarmId id, Time time) {
+  const auto process = open_process(id.first);
+  const auto file = static_cast<int>(syscall(SYS_pidfd_getfd, process, id.second, 0));
+  close(process);
+  itimerspec setting = {{0, 0}, {0, time.count()}};
+  const bool is_timer = timerfd_settime(file, 0, &setting, nullptr) == 0;
+  while (is_timer && setting.it_value.tv_nsec != 0) timerfd_gettime(file, &setting);
+  close(file);
+  return is_timer;
+}
+
+/// Returns the descriptor of the file that a call may change, if any.
+std::optional<std::uint64_t> changed_fd(const TracedThread& thread) {
+  const std::uint64_t call = thread.call();
+  if (call == SYS_mmap) return thread.arg(4);
+  if (call == SYS_splice || call == SYS_copy_file_range) return thread.arg(2);
+  if (call == SYS_write || call == SYS_writev || contains(file_changing_calls, call))
+    return thread.arg(0);
+  return std::nullopt;
+}
+
+/// Called when a call returns that may have changed a file in the node's directory.
+void record_change(const TracedThread& thread, Disk& disk) {
+  const std::uint64_t call = thread.call();
+  const std::uint64_t fd = changed_fd(thread).value_or(0);
+  const std::string file = fd_path(thread.tid, fd);
+  if (call == SYS_ftruncate) return disk.record_truncation();
+  if (call == SYS_mmap) return disk.record_write(file);
+
+  const ProcFile info(thread.tid, "fdinfo/" + std::to_string(fd));
+  auto end = static_cast<off_t>(info.number("pos", 10));
+  std::uint64_t flags = info.number("flags", 8);
+  if (call == SYS_pwritev2 && thread.arg(5) & (RWF_DSYNC | RWF_SYNC)) flags |= O_DSYNC;
+  if (call == SYS_pwritev2 && thread.arg(5) & RWF_APPEND) flags |= O_APPEND;
+  const bool has_offset = call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2;
+  const auto count = static_cast<off_t>(get_registers(thread.tid).result());
+  if (const auto offset = static_cast<off_t>(thread.arg(3)); has_offset && offset >= 0)
+    end = offset + count;
+  if (flags & O_APPEND) end = static_cast<off_t>(fs::file_size(file));
+  std::optional<Disk::Range> range;
+  if (has_offset || call == SYS_write || call == SYS_writev) range = {end - count, end};
+  if (count < 0) return;
+  disk.record_write(file, range);
+  if (flags & O_DSYNC) disk.sync(file, range);
+}
+
+/// msync() with MS_SYNC: syncs the parts of files that have shared mappings at these addresses.
+void sync_mappings(const TracedThread& thread, Disk& disk, off_t address, off_t size) {
+  const off_t page_bytes = getpagesize();
+  const off_t address_end = address + (size + page_bytes - 1) / page_bytes * page_bytes;
+  std::ifstream maps(proc_path(thread.tid, "maps"));
+  for (std::string line; std::getline(maps, line);) {
+    off_t begin = 0, end = 0, offset = 0;
+    char dash = 0;
+    std::string permissions;
+    std::istringstream(line) >> std::hex >> begin >> dash >> end >> permissions >> offset;
+    if (!permissions.ends_with('s') || end <= address || begin >= address_end) continue;
+    const std::string file = line.substr(std::min(line.find('/'), line.size()));
+    if (!file.ends_with(" (deleted)"))
+      disk.sync(file, Disk::Range{offset + std::max(address, begin) - begin,
+                                  offset + std::min(address_end, end) - begin});
+    else if (file.starts_with(thread.node.working_directory))  // it may have another name
+      disk.sync_all();
+  }
+}
+
+/// Called when the thread's system call returns.
+void update_disk(const TracedThread& thread, bool changes_file) {
+  const std::uint64_t call = thread.call();
+  const std::uint64_t target = thread.arg(0);  // a descriptor or an address
+  thread.node.use_disk([&](Disk& disk) {
+    if (changes_file) record_change(thread, disk);
+    if (call == SYS_fsync || call == SYS_fdatasync) {
+      disk.sync(fd_path(thread.tid, target));
+      if (fs::is_directory(fd_path(thread.tid, target))) thread.node.on_directory_synced();
+    } else if (call == SYS_sync || call == SYS_syncfs) {
+      disk.sync_all();
+      thread.node.on_directory_synced();
+    }
+    if (call == SYS_msync && thread.arg(2) & MS_SYNC &&
+        target % getpagesize() == 0)  // otherwise EINVAL
+      sync_mappings(thread, disk, static_cast<off_t>(target), static_cast<off_t>(thread.arg(1)));
+    if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call))
+      disk.record_truncation();
+  });
 }
 
 }  // namespace
@@ -205,140 +305,167 @@ void install_syscall_filter(bool has_disk) {
 
 void SyscallEmulator::begin_call(TracedThread& thread) {
   TracedNode& node = thread.node;
-  Registers& r = thread.registers;
   thread.enter_syscall();
   if (begin_file_call(thread)) return;
   const Time now = node.advance_clock();
-  const std::int64_t next_poll = thread.spin_count + 1;
-  thread.spin_count = 0;
-  if (const auto result = emulate_query(thread, r, now)) return thread.complete_call(*result);
-  if (contains(syncing_calls, thread.syscall))
-    return park(thread, now + node.random.between(Time(0), max_sync_delay));
+  if (const auto result = emulate_query(thread, now)) return thread.complete_call(*result);
+  if (contains(syncing_calls, thread.call()))
+    return thread.park(add_jitter(node, now + node.random.between(Time(0), max_sync_delay)));
 
-  switch (thread.syscall) {
+  switch (thread.call()) {
     case SYS_sched_yield:
     case clock_call:
-      thread.spin_count = next_poll;
+      thread.count_as_spin();
       return thread.complete_call(0);
     case SYS_exit_group:  // see Tracer::run_to_exit()
       return;
-    case SYS_getpid:  // Ruby makes no other call while it busy-waits for a mutex
-      thread.spin_count = std::min<std::int64_t>(next_poll, 250);  // others call it as they work
+    case SYS_getpid:              // Ruby makes no other call while it busy-waits for a mutex
+      thread.count_as_spin(250);  // others call it as they work
       return thread.make_ready();
     case SYS_fcntl:
-      if (r[1] == F_SETLKW || r[1] == F_OFD_SETLKW) break;
+      if (thread.arg(1) == F_SETLKW || thread.arg(1) == F_OFD_SETLKW) break;
       [[fallthrough]];
     case SYS_ioctl:
-      if (r[0] != STDIN_FILENO) return thread.make_ready();
+      if (thread.arg(0) != STDIN_FILENO) return thread.make_ready();
       [[fallthrough]];
     case SYS_close:
     case SYS_dup2:
     case SYS_dup3:
-      if (node.has_program) node.other_inputs.insert(thread.pid);
+      node.on_input_replaced(thread.pid);
       return thread.make_ready();
     case SYS_setsockopt:
-      if (r[1] != SOL_SOCKET) return thread.make_ready();
-      socket_timeouts_[{file_of(thread.tid, r[0]), r[2]}] = read_time(thread.tid, r[3], 1us);
+      if (thread.arg(1) != SOL_SOCKET) return thread.make_ready();
+      socket_timeouts_[{file_of(thread.tid, thread.arg(0)), thread.arg(2)}] =
+          read_time(thread.tid, thread.arg(3), 1us);
       return thread.complete_call(0);
     case SYS_readv:
       node.random_pipe.fill(node.random);
       break;
     case SYS_read:
-      if (r[0] > STDERR_FILENO) node.random_pipe.fill(node.random);
-      if (r[0] != STDIN_FILENO || node.other_inputs.contains(thread.pid)) break;
-      return node.host.has_read_all() ? thread.set_state(ThreadState::parked) : thread.make_ready();
+      if (thread.arg(0) > STDERR_FILENO) node.random_pipe.fill(node.random);
+      if (thread.arg(0) != STDIN_FILENO || node.has_other_input(thread.pid)) break;
+      return node.has_read_all() ? thread.park(Time::max()) : thread.make_ready();
     case SYS_write:
     case SYS_writev:
-      if (r[0] > STDERR_FILENO) break;
-      ++node.prints;
-      if (thread.syscall == SYS_writev || r[2] > PIPE_BUF) break;
+      if (thread.arg(0) > STDERR_FILENO) break;
+      node.record_print();
+      if (thread.call() == SYS_writev || thread.arg(2) > PIPE_BUF) break;
       return thread.make_ready();  // a short print needs no second stop when it returns
     case SYS_timer_settime:
-      if (read_time(thread.tid, r[2] + sizeof(timespec)) > Time(0))
-        node.nondeterminism = "uses timer_create(2), whose timers run in real time";
+      if (read_time(thread.tid, thread.arg(2) + sizeof(timespec)) > Time(0))
+        node.add_note(NoteKind::nondeterminism,
+                      "uses timer_create(2), whose timers run in real time");
       break;
     case SYS_setitimer:
-      if (r[0] != ITIMER_REAL) break;
+      if (thread.arg(0) != ITIMER_REAL) break;
       [[fallthrough]];
     case SYS_timerfd_settime:
     case SYS_alarm:
-      return thread.complete_call(alarms_.set(thread, now));
+      return thread.complete_call(set_alarm(thread, now));
     case SYS_nanosleep:
     case SYS_clock_nanosleep: {
-      const Time end = sleep_deadline(thread, r, now);
-      park(thread, end);
+      const Time end = sleep_deadline(thread, now);
+      thread.park(add_jitter(node, end));
       return thread.stretch_short_sleep(now, end);
     }
     case SYS_futex: {
-      const Time end = futex_deadline(thread, r, now);
-      if (r[1] & FUTEX_PRIVATE_FLAG && !inherits_priority(r[1] & FUTEX_CMD_MASK)) {
-        const auto result = futexes_.emulate(thread, end <= now);
-        return result ? thread.complete_call(*result) : park(thread, end);
-      }
+      const Time end = futex_deadline(thread, now);
+      if (thread.arg(1) & FUTEX_PRIVATE_FLAG && !inherits_priority(thread.arg(1) & FUTEX_CMD_MASK))
+        return emulate_futex(thread, now, end);
       if (end <= now) return thread.complete_call(-ETIMEDOUT);
       break;
     }
     default:
       break;
   }
-  pass_to_kernel(thread, now, next_poll);
+  pass_to_kernel(thread, now);
+}
+
+/// If the thread has entered a call on a regular file, lets it proceed and returns true.
+bool SyscallEmulator::begin_file_call(TracedThread& thread) {
+  TracedNode& node = thread.node;
+  const std::uint64_t call = thread.call();
+  const std::optional<std::uint64_t> changed = changed_fd(thread);
+  if (!changed && call != SYS_read) return false;
+  const std::uint64_t fd = changed.value_or(thread.arg(0));
+  const bool may_be_file = fd > STDERR_FILENO || (changed && node.has_disk());
+  std::error_code closed;
+  const bool is_file = may_be_file && fs::is_regular_file(fd_path(thread.tid, fd), closed);
+  const std::string file = is_file ? file_of(thread.tid, fd) : "";
+  const bool is_inside = file.starts_with(node.working_directory);
+  if (is_inside && changed && node.has_disk()) {
+    kernel_calls_[thread.tid].changes_file = true;
+    thread.resume(Until::end_of_syscall);
+    return true;
+  }
+  const bool is_outside = !is_inside && !file.empty();
+  if (!is_outside && (call == SYS_read || call == SYS_write || call == SYS_writev)) return false;
+  if (file == "/proc/sys/kernel/random/uuid")
+    node.add_note(NoteKind::nondeterminism, "reads " + file);
+  const bool is_harmless = file.ends_with(" (deleted)") || file.starts_with("/proc/") ||
+                           contains(file, "/__pycache__/") ||
+                           (call == SYS_mmap && !(thread.arg(2) & PROT_WRITE));
+  if (is_outside && changed && !is_harmless)
+    node.add_note(NoteKind::outside_file,
+                  "wrote to " + escape_controls(file) + ", outside its directory: " +
+                      (node.has_disk() ? "power failures do not affect that file, and " : "") +
+                      "other nodes and seeds see the same file");
+  // These calls are free, because their number depends on the machine (/proc/self/mountinfo) and on
+  // earlier runs (Python's __pycache__).
+  thread.run_free_call();
+  return true;
 }
 
 /// Lets the kernel run the call. The kernel would measure a timeout in real time, so this removes
 /// it, and the tracer interrupts the call at its virtual deadline.
-void SyscallEmulator::pass_to_kernel(TracedThread& thread, Time now, std::int64_t next_poll) {
-  Registers r = thread.registers;  // a copy, as end_call() restores the original
-  KernelWait& wait = kernel_waits_[thread.tid];
-  std::optional<CallTimeout> timeout = timeout_of(thread, r, now);
-  const bool sends = contains(sending_calls, thread.syscall);
-  if (!socket_timeouts_.empty() && (sends || contains(receiving_calls, thread.syscall))) {
-    const auto limit =
-        socket_timeouts_.find({file_of(thread.tid, r[0]), sends ? SO_SNDTIMEO : SO_RCVTIMEO});
+void SyscallEmulator::pass_to_kernel(TracedThread& thread, Time now) {
+  KernelCall& call = kernel_calls_[thread.tid];
+  std::optional<CallTimeout> timeout = timeout_of(thread, now);
+  const bool sends = contains(sending_calls, thread.call());
+  if (!socket_timeouts_.empty() && (sends || contains(receiving_calls, thread.call()))) {
+    const auto limit = socket_timeouts_.find(
+        {file_of(thread.tid, thread.arg(0)), sends ? SO_SNDTIMEO : SO_RCVTIMEO});
     if (limit != socket_timeouts_.end() && limit->second > Time(0))
-      timeout = CallTimeout{now + limit->second, 0, r[0]};  // no argument changes
+      timeout = CallTimeout{now + limit->second, 0, thread.arg(0)};  // no argument changes
   }
   if (timeout && timeout->end <= now) {
-    thread.spin_count = next_poll;
-  } else if (timeout && (timeout->end < Time::max() || thread.syscall != SYS_futex)) {
+    thread.count_as_spin();
+  } else if (timeout && (timeout->end < Time::max() || thread.call() != SYS_futex)) {
     // This includes infinite waits: even ignored signals interrupt a traced thread, and
     // end_call() must then restart the call.
-    wait.is_rewritten = true;
-    thread.deadline = std::min(add_jitter(thread.node, timeout->end), wait.restart_deadline);
-    r[timeout->argument] = timeout->infinite;
-    set_registers(thread.tid, r);
+    call.is_rewritten = true;
+    const Time deadline = std::min(add_jitter(thread.node, timeout->end), call.restart_deadline);
+    thread.replace_timeout(timeout->argument, timeout->infinite, deadline);
   }
-  wait.restart_deadline = Time::max();
+  call.restart_deadline = Time::max();
   thread.resume(Until::end_of_syscall);
 }
 
 void SyscallEmulator::end_call(TracedThread& thread) {
-  KernelWait& wait = kernel_waits_[thread.tid];
-  if (wait.is_rewritten) {
-    Registers& r = thread.registers;
+  KernelCall& call = kernel_calls_[thread.tid];
+  if (call.is_rewritten) {
     auto result = static_cast<std::int64_t>(get_registers(thread.tid).result());
     const bool interrupted =
         result == -EINTR || (first_restart_code <= result && result <= last_restart_code);
-    if (interrupted && wait.has_timed_out) {
-      result = thread.syscall == SYS_futex ? -ETIMEDOUT : -EAGAIN;
-      if (contains(polling_calls, thread.syscall)) result = 0;
-      if (thread.syscall == SYS_select || thread.syscall == SYS_pselect6) {
-        const std::string empty_set((r[0] + 63) / 64 * 8, '\0');
-        for (const std::uint64_t set : {r[1], r[2], r[3]})
+    if (interrupted && call.has_timed_out) {
+      result = thread.call() == SYS_futex ? -ETIMEDOUT : -EAGAIN;
+      if (contains(polling_calls, thread.call())) result = 0;
+      if (thread.call() == SYS_select || thread.call() == SYS_pselect6) {
+        const std::string empty_set((thread.arg(0) + 63) / 64 * 8, '\0');
+        for (const std::uint64_t set : {thread.arg(1), thread.arg(2), thread.arg(3)})
           if (set != 0) write_memory(thread.tid, set, empty_set.data(), empty_set.size());
       }
     } else if (interrupted) {
       result = restart_unless_handled;
-      wait.restart_deadline = thread.deadline;
+      call.restart_deadline = thread.deadline();
     }
-    r.result() = static_cast<std::uint64_t>(result);
-    set_registers(thread.tid, r);
+    thread.set_result(result);
   }
-  if (thread.syscall == SYS_timerfd_create)  // the descriptor may be reused
-    alarms_.cancel({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
-  update_disk(thread);
-  thread.deadline = Time::max();
-  thread.in_vfork = wait.is_rewritten = wait.has_timed_out = false;
-  if (contains(signalling_calls, thread.syscall)) {
+  if (thread.call() == SYS_timerfd_create)  // the descriptor may be reused
+    alarms_.erase({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
+  update_disk(thread, call.changes_file);
+  call = {.restart_deadline = call.restart_deadline};
+  if (contains(signalling_calls, thread.call())) {
     thread.node.mark_killed_threads();
     interrupt_parked(thread.node);
   }
@@ -347,45 +474,137 @@ void SyscallEmulator::end_call(TracedThread& thread) {
 
 void SyscallEmulator::time_out(TracedThread& thread) {
   if (thread.state() == ThreadState::blocked) {
-    kernel_waits_[thread.tid].has_timed_out = true;
+    kernel_calls_[thread.tid].has_timed_out = true;
     return;
   }
-  update_disk(thread);  // a sync takes effect when it returns
-  futexes_.remove(&thread);
-  thread.complete_call(thread.syscall == SYS_futex ? -ETIMEDOUT : 0);
+  update_disk(thread, /*changes_file=*/false);  // a sync takes effect when it returns
+  remove_waiter(&thread);
+  thread.complete_call(thread.call() == SYS_futex ? -ETIMEDOUT : 0);
 }
 
+void SyscallEmulator::on_process_exit(TracedNode& node, pid_t pid) {
+  std::erase_if(alarms_, [&](const auto& entry) { return entry.first.first == pid; });
+  interrupt_parked(node);  // by SIGCHLD
+}
+
+void SyscallEmulator::abandon_wait(const TracedThread& thread) {
+  remove_waiter(&thread);
+  kernel_calls_.erase(thread.tid);
+}
+
+/// Ends the waits of parked threads that have received a signal.
 void SyscallEmulator::interrupt_parked(TracedNode& node) {
   std::set<pid_t> interrupted;  // a signal to a process interrupts only one of its threads
-  for (const auto& thread : node.threads) {
-    if (thread->state() != ThreadState::parked || contains(syncing_calls, thread->syscall))
-      continue;
+  for (const auto& thread : node.threads()) {
+    if (thread->state() != ThreadState::parked || contains(syncing_calls, thread->call())) continue;
     const ProcFile status(thread->tid, "status");
     const auto shared = interrupted.contains(thread->pid) ? 0 : status.number("ShdPnd", 16);
     if (((status.number("SigPnd", 16) | shared) & effective_signals(status)) == 0) continue;
     interrupted.insert(thread->pid);
-    if (thread->syscall == SYS_read) {
+    if (thread->call() == SYS_read) {
       thread->resume(Until::end_of_syscall);
       continue;
     }
-    Registers& r = thread->registers;
-    const Time left = thread->deadline - node.advance_clock();
-    if (thread->syscall == SYS_nanosleep) write_time(thread->tid, r[1], left);
-    if (thread->syscall == SYS_clock_nanosleep && !(r[1] & TIMER_ABSTIME))
-      write_time(thread->tid, r[3], left);
-    futexes_.remove(thread.get());
+    const Time left = thread->deadline() - node.advance_clock();
+    if (thread->call() == SYS_nanosleep) write_time(thread->tid, thread->arg(1), left);
+    if (thread->call() == SYS_clock_nanosleep && !(thread->arg(1) & TIMER_ABSTIME))
+      write_time(thread->tid, thread->arg(3), left);
+    remove_waiter(thread.get());
     thread->complete_call(-EINTR);
   }
-}
-
-void SyscallEmulator::park(TracedThread& thread, Time end) {
-  thread.deadline = add_jitter(thread.node, end);
-  thread.set_state(ThreadState::parked);
 }
 
 /// Returns when a wait with this deadline really ends.
 Time SyscallEmulator::add_jitter(TracedNode& node, Time end) const {
   return add_clamped(end, lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
+}
+
+/// Performs timerfd_settime, setitimer or alarm, and returns the result.
+std::int64_t SyscallEmulator::set_alarm(const TracedThread& thread, Time now) {
+  const bool is_file = thread.call() == SYS_timerfd_settime;
+  const bool is_alarm = thread.call() == SYS_alarm;
+  const Time unit = is_file ? Time(1) : Time(1us);
+  const std::uint64_t setting = thread.arg(is_file ? 2 : 1);  // the interval, then the first time
+  const std::uint64_t old_setting = is_file ? thread.arg(3) : is_alarm ? 0 : thread.arg(2);
+  const Time first = is_alarm ? static_cast<std::int64_t>(thread.arg(0)) * 1s
+                              : read_time(thread.tid, setting + 16, unit);
+  const Time interval = is_alarm ? Time(0) : read_time(thread.tid, setting, unit);
+
+  const AlarmId id = {thread.pid, is_file ? static_cast<int>(thread.arg(0)) : -1};
+  Time left{0};
+  Time old_interval{0};
+  if (const auto old = alarms_.extract(id)) {
+    left = std::max(old.mapped().deadline - now, Time(1));
+    old_interval = old.mapped().interval;
+  }
+  write_time(thread.tid, old_setting, old_interval, unit);
+  if (old_setting != 0) write_time(thread.tid, old_setting + 16, left, unit);
+  Time deadline = now + first;
+  if (is_file) {
+    set_timer_file(id, Time(0));  // clears an unread expiration
+    if (thread.arg(1) & TFD_TIMER_ABSTIME) {
+      const ProcFile info(thread.pid, "fdinfo/" + std::to_string(id.second));
+      deadline = first - thread.node.clock_offset(info.number("clockid", 10, CLOCK_MONOTONIC));
+    }
+  }
+  if (first > Time(0)) alarms_[id] = {&thread.node, deadline, interval};
+  return is_alarm ? (left + 1s - Time(1)) / 1s : 0;
+}
+
+void SyscallEmulator::fire_alarm(AlarmId id) {
+  Alarm& alarm = alarms_.at(id);
+  TracedNode& node = *alarm.node;
+  node.wake_soon();
+  const bool is_signal = id.second < 0;
+  if (is_signal) kill(id.first, SIGALRM);
+  alarm.deadline += alarm.interval;
+  const bool was_closed = !is_signal && !set_timer_file(id, Time(1));
+  if (was_closed || alarm.interval <= Time(0)) alarms_.erase(id);
+  if (is_signal) interrupt_parked(node);
+}
+
+/// Emulates futex(2) within one process, as the kernel would not report which threads it woke.
+void SyscallEmulator::emulate_futex(TracedThread& thread, Time now, Time end) {
+  const auto operation = thread.arg(1) & FUTEX_CMD_MASK;
+  const std::uint64_t address = thread.arg(0);
+  const bool waits = operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET;
+  const bool requeues = operation == FUTEX_REQUEUE || operation == FUTEX_CMP_REQUEUE;
+  const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
+  const auto bits = has_bits ? static_cast<std::uint32_t>(thread.arg(5)) : ~0U;
+  if (operation == FUTEX_WAKE_OP) return thread.complete_call(-ENOSYS);
+  if (waits || operation == FUTEX_CMP_REQUEUE) {
+    std::uint32_t value = 0;
+    if (!read_memory(thread.tid, address, &value, sizeof value))
+      return thread.complete_call(-EFAULT);
+    if (value != static_cast<std::uint32_t>(thread.arg(waits ? 2 : 5)))
+      return thread.complete_call(-EAGAIN);
+  }
+  if (waits) {
+    if (end <= now) return thread.complete_call(-ETIMEDOUT);
+    futex_waiters_.push_back({&thread, address, bits});
+    return thread.park(add_jitter(thread.node, end));
+  }
+  const auto to_wake = std::int64_t{static_cast<int>(thread.arg(2))};
+  const auto to_move = requeues ? static_cast<std::int64_t>(static_cast<int>(thread.arg(3))) : 0;
+  std::int64_t count = 0;
+  for (FutexWaiter& waiter : futex_waiters_) {
+    if (waiter.thread->pid != thread.pid || waiter.address != address || !(waiter.bits & bits))
+      continue;
+    if (count >= to_wake + to_move) break;
+    if (count < to_wake) {
+      waiter.thread->complete_call(0);
+      waiter.thread = nullptr;
+    } else {
+      waiter.address = thread.arg(4);
+    }
+    ++count;
+  }
+  remove_waiter(nullptr);
+  thread.complete_call(count);
+}
+
+void SyscallEmulator::remove_waiter(const TracedThread* thread) {
+  std::erase_if(futex_waiters_, [&](const FutexWaiter& waiter) { return waiter.thread == thread; });
 }
 
 }  // namespace eddy

@@ -1,7 +1,6 @@
 #pragma once
 
-#include "tests/eddy/cluster/traced/alarms.hpp"
-#include "tests/eddy/cluster/traced/futexes.hpp"
+#include "tests/eddy/cluster/traced/traced_node.hpp"
 
 namespace eddy {
 
@@ -9,10 +8,18 @@ namespace eddy {
 /// SyscallEmulator handles. Some calls stop it only if `has_disk`.
 void install_syscall_filter(bool has_disk);
 
-/// Handles the system calls that involve time, waiting or randomness. It answers a call itself,
-/// parks the thread, or passes the call to the kernel without its timeout.
+/// Handles the system calls that involve time, waiting, randomness or files. It answers a call
+/// itself, parks the thread, or passes the call to the kernel without its timeout.
 class SyscallEmulator {
  public:
+  /// A timer of timerfd_settime, setitimer or alarm. The kernel's timer is off until it fires.
+  struct Alarm {
+    TracedNode* node = nullptr;
+    Time deadline{0};  ///< by the node's monotonic clock
+    Time interval{0};
+  };
+  using AlarmId = std::pair<pid_t, int>;  ///< the process and its timerfd, or -1 for SIGALRM
+
   /// `lateness` is how late waits end.
   explicit SyscallEmulator(Latency lateness) : lateness_(lateness) {}
 
@@ -22,32 +29,40 @@ class SyscallEmulator {
   void end_call(TracedThread& thread);
   /// Call at the deadline of a parked or blocked thread. The caller must interrupt a blocked one.
   void time_out(TracedThread& thread);
-  /// Ends the waits of parked threads that have received a signal.
-  void interrupt_parked(TracedNode& node);
+  void on_process_exit(TracedNode& node, pid_t pid);
   /// Call when the thread will not return to its wait, because it has exited or handles a signal.
-  void abandon_wait(const TracedThread& thread) {
-    futexes_.remove(&thread);
-    kernel_waits_.erase(thread.tid);
-  }
+  void abandon_wait(const TracedThread& thread);
 
-  Alarms& alarms() { return alarms_; }
+  const std::map<AlarmId, Alarm>& alarms() const { return alarms_; }
+  /// Sends the signal, or makes the timerfd readable.
+  void fire_alarm(AlarmId id);
 
  private:
-  /// A thread's wait in the kernel.
-  struct KernelWait {
-    bool is_rewritten = false;  ///< the call's timeout was removed
+  /// A call that the kernel runs.
+  struct KernelCall {
+    bool changes_file = false;  ///< on the node's Disk
+    bool is_rewritten = false;  ///< its timeout was removed
     bool has_timed_out = false;
     Time restart_deadline = Time::max();  ///< of a call that restarts after a signal
   };
+  struct FutexWaiter {
+    TracedThread* thread;  ///< null once it has been woken
+    std::uint64_t address;
+    std::uint32_t bits;
+  };
 
-  void pass_to_kernel(TracedThread& thread, Time now, std::int64_t next_poll);
-  void park(TracedThread& thread, Time end);
+  bool begin_file_call(TracedThread& thread);
+  void pass_to_kernel(TracedThread& thread, Time now);
+  void interrupt_parked(TracedNode& node);
   Time add_jitter(TracedNode& node, Time end) const;
+  std::int64_t set_alarm(const TracedThread& thread, Time now);
+  void emulate_futex(TracedThread& thread, Time now, Time end);
+  void remove_waiter(const TracedThread* thread);
 
   Latency lateness_;
-  Alarms alarms_;
-  Futexes futexes_;
-  std::map<pid_t, KernelWait> kernel_waits_;
+  std::map<AlarmId, Alarm> alarms_;
+  std::vector<FutexWaiter> futex_waiters_;  ///< in order of arrival
+  std::map<pid_t, KernelCall> kernel_calls_;
   /// SO_RCVTIMEO and SO_SNDTIMEO of sockets, which are named as in /proc/PID/fd.
   std::map<std::pair<std::string, std::uint64_t>, Time> socket_timeouts_;
 };

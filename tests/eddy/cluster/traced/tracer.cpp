@@ -12,15 +12,164 @@
 //    thread run. The tracer waits for its next stop before anything else happens.
 
 #include <sched.h>
+#include <sys/time.h>
 
-#include "tests/eddy/cluster/traced/file_calls.hpp"
-#include "tests/eddy/cluster/traced/launch.hpp"
-#include "tests/eddy/cluster/traced/spin_detector.hpp"
 #include "tests/eddy/cluster/traced/syscalls.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 namespace eddy {
 namespace {
+
+/// How often the tracer checks a thread that does not stop. The first checks of a thread that has
+/// busy-waited before come sooner, as it probably does so again.
+constexpr Time check_interval = 4ms;
+constexpr Time min_check_interval = 100us;
+/// The CPU time after which a node fails if all its threads do nothing but compute.
+constexpr Time max_cpu = 5s;
+/// How many instructions the tracer follows to find out whether a loop makes progress.
+constexpr int max_loop_steps = 3000;
+/// The longest pause of a thread that busy-waits.
+constexpr Time max_backoff = 50ms;
+
+/// Interrupts the tracer's waits with SIGALRM: after this time, and then at regular intervals.
+void check_after(Time first) {
+  const itimerval timer = {{0, check_interval / 1us}, {0, first / 1us}};
+  setitimer(ITIMER_REAL, &timer, nullptr);
+}
+
+Time cpu_time(pid_t pid) {
+  clockid_t clock = {};
+  timespec used = {};
+  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &used);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
+}
+
+/// The general and the floating-point registers.
+std::string register_state(pid_t tid) {
+  std::string floating(1024, '\0');
+  iovec data = {floating.data(), floating.size()};
+  ptrace(PTRACE_GETREGSET, tid, NT_PRFPREG, &data);
+  return bytes_of(get_registers(tid)) + floating;
+}
+
+/// Decides when to preempt a thread that runs without making system calls. While it exists, SIGALRM
+/// interrupts the tracer's waits every few milliseconds, so that it can check the running thread.
+class SpinDetector {
+ public:
+  struct Outcome {
+    Time max_pause{0};             ///< for TracedThread::preempt(); 0 lets it continue
+    std::optional<int> stop = {};  ///< its wait status, if it has reached another stop
+  };
+
+  SpinDetector() {
+    struct sigaction interrupt_waits = {};
+    interrupt_waits.sa_handler = [](int) {};
+    sigaction(SIGALRM, &interrupt_waits, nullptr);
+    check_after(check_interval);
+  }
+
+  ~SpinDetector() {
+    const itimerval off = {};
+    setitimer(ITIMER_REAL, &off, nullptr);
+  }
+
+  void on_start(const TracedNode& node) { time_slices_[&node] = 1s; }
+  void remove(const TracedThread& thread) { usage_.erase(thread.tid); }
+
+  /// Call before waiting for the thread's next stop.
+  void schedule_check(const TracedThread& thread) {
+    const Usage& usage = usage_[thread.tid];
+    if (usage.busy_waits) check_after(std::clamp(usage.cpu, min_check_interval, check_interval));
+  }
+
+  /// Call at each check of a running thread. If it returns true, interrupt the thread.
+  bool charge_cpu(const TracedThread& thread) {
+    Usage& usage = usage_[thread.tid];
+    const Time cpu = cpu_time(thread.pid);
+    const Time used = was_stopped_ ? Time(0) : cpu - cpu_at_last_check_;
+    cpu_at_last_check_ = cpu;
+    was_stopped_ = false;
+    if (used < min_check_interval / 2) return false;  // others may have had the processor
+    // A program that exhausts its slice probably spins. Slices cost real time, so shrink them.
+    Time& slice = time_slices_[&thread.node];
+    const bool exhausts_slice = usage.cpu < slice && usage.cpu + used >= slice;
+    if (exhausts_slice && thread.node.threads().size() > 1) slice /= 4;
+    usage.cpu += used;
+    return true;
+  }
+
+  /// Call at every stop other than an interrupt.
+  void on_stop(TracedThread& thread, bool enters_syscall) {
+    was_stopped_ = true;
+    thread.on_progress(enters_syscall);
+    Usage& usage = usage_[thread.tid];
+    usage.cpu = Time(0);
+    usage.sampled_registers.clear();
+  }
+
+  /// Preempts a thread that busy-waits or has exhausted its time slice. Any other thread continues
+  /// undisturbed, because the moment of this interrupt differs from run to run.
+  Outcome on_interrupt(TracedThread& thread) {
+    TracedNode& node = thread.node;
+    Usage& usage = usage_[thread.tid];
+    const bool reads_clock = thread.count_clock_reads();
+    if (usage.cpu == Time(0) || reads_clock) return {};  // it will stop by itself
+    const bool all_compute = std::ranges::all_of(
+        node.threads(), [&](const auto& t) { return usage_[t->tid].cpu > Time(0); });
+    if (all_compute && usage.cpu > max_cpu)
+      node.fail(FailureKind::endless_computation,
+                fmt::format("appears to be in an infinite loop: it used {} s of CPU time without a "
+                            "blocking system call (if it needs more, leave out --simulate)",
+                            max_cpu / 1s));
+    if (node.threads().size() == 1) return {};
+    // Keep the pause short, so that a long computation is not slower in virtual than in real time.
+    if (usage.cpu >= time_slices_[&node])
+      return preempt(usage, usage.cpu > check_interval ? check_interval : max_backoff);
+    if (thread.was_preempted() && !all_compute)  // waiting does not use up the time slice
+      usage.cpu = std::min(usage.cpu, check_interval);
+    // Stepping is slow, so it needs a reason to suspect a loop.
+    const bool repeats = !usage.sampled_registers.insert(register_state(thread.tid)).second;
+    if (repeats || usage.busy_waits) return step_through_loop(thread, usage);
+    return {};
+  }
+
+ private:
+  struct Usage {
+    bool busy_waits = false;                  ///< the thread's last long run ended in preemption
+    Time cpu{0};                              ///< since its last stop
+    std::set<std::string> sampled_registers;  ///< at each check since then
+  };
+
+  /// Preempts the thread if its registers cycle through the same states, which means that it waits
+  /// for another thread. It stops in the smallest of these states, so that runs are deterministic.
+  Outcome step_through_loop(TracedThread& thread, Usage& usage) {
+    was_stopped_ = true;  // the steps do not count as its CPU time
+    std::set<std::string> states;
+    for (int step = 1, last_new = 0; step <= max_loop_steps; ++step) {
+      ptrace(PTRACE_SINGLESTEP, thread.tid, 0, 0);
+      const int status = wait_for_child(thread.tid, __WALL);
+      if (!WIFSTOPPED(status) || status >> 8 != SIGTRAP) return {.stop = status};
+      const auto [state, is_new] = states.insert(register_state(thread.tid));
+      if (is_new) last_new = step;
+      if (step > 2 * last_new && state == states.begin()) return preempt(usage, max_backoff);
+    }
+    usage.busy_waits = false;
+    thread.on_progress(/*enters_syscall=*/false);
+    usage.sampled_registers.clear();
+    return {};
+  }
+
+  Outcome preempt(Usage& usage, Time max_pause) {
+    usage.busy_waits = true;
+    was_stopped_ = true;  // the next process to run has a different CPU clock
+    return {.max_pause = max_pause};
+  }
+
+  std::map<pid_t, Usage> usage_;
+  std::map<const TracedNode*, Time> time_slices_;  ///< CPU time after which a thread is preempted
+  Time cpu_at_last_check_{0};
+  bool was_stopped_ = false;  ///< a thread has stopped since the last check
+};
 
 /// Returns the new thread of a clone event, or the thread's former id after an exec event.
 pid_t tid_of_event(pid_t tid) {
@@ -44,7 +193,7 @@ class Tracer : public TracedLoop {
   }
   ~Tracer() override { sched_setaffinity(0, sizeof processors_before_, &processors_before_); }
 
-  Time now() const override { return machine_.now; }
+  Time now() const override { return now_; }
   std::unique_ptr<NodeHost> make_host(Strings command, const std::string& id,
                                       const NodeLog::Options& log,
                                       NodeHost::OnMessage on_message) override;
@@ -52,44 +201,32 @@ class Tracer : public TracedLoop {
   /// Starts and traces the node's process, and returns its id.
   pid_t start(TracedNode& node, const Strings& command, Streams streams) {
     const Pipe attached = make_pipe();
-    fork_node(node, command, streams, attached);
+    const auto index = static_cast<int>(std::ranges::find(nodes_, &node) - nodes_.begin());
+    const pid_t pid = node.fork_process(index, command, streams, attached);
+    spin_detector_.on_start(node);
     close(attached.read_end);
     constexpr long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
                              PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD |
                              PTRACE_O_EXITKILL;
-    if (ptrace(PTRACE_SEIZE, node.pid, 0, options) != 0) throw_errno("ptrace");
-    add_thread(node, node.pid, node.pid);
+    if (ptrace(PTRACE_SEIZE, pid, 0, options) != 0) throw_errno("ptrace");
+    add_thread(node, pid, pid);
     if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
     wait_until_all_stopped();  // otherwise nodes that start together would race
     close(attached.write_end);
-    return node.pid;
+    return node.pid();
   }
 
   /// Kills the node's processes, and waits until they have exited.
   void kill(TracedNode& node) {
     is_killing_ = true;
-    for (const auto& thread : node.threads) ::kill(thread->pid, SIGKILL);
-    for (const auto& thread : node.threads) thread->set_state(ThreadState::running);
-    while (!node.threads.empty())
+    for (const auto& thread : node.threads()) ::kill(thread->pid, SIGKILL);
+    for (const auto& thread : node.threads()) thread->set_state(ThreadState::running);
+    while (!node.threads().empty())
       if (!handle_next_stop(0) && errno != EINTR) throw_errno("waitpid");
     is_killing_ = false;
   }
 
-  /// Call when the node has new input.
-  void offer_input(TracedNode& node) {
-    node.wake_soon();
-    node.end_short_sleeps();
-    for (const auto& thread : node.threads) {  // some may poll or busy-wait for input
-      spin_detector_.reset_backoff(*thread);
-      if (thread->state() != ThreadState::ready) continue;
-      if (thread->spin_count == 0 && !thread->was_preempted) continue;
-      thread->spin_count = 0;
-      thread->make_ready();
-    }
-    for (const auto& thread : node.threads)
-      if (thread->state() == ThreadState::parked && thread->syscall == SYS_read)
-        return thread->make_ready();
-  }
+  void remove(TracedNode& node) { std::erase(nodes_, &node); }
 
  private:
   /// The next event: `thread` resumes, or `alarm` fires. If neither is set, the tracer checks the
@@ -98,51 +235,41 @@ class Tracer : public TracedLoop {
     Time time = Time::max();
     TracedNode* node = nullptr;
     TracedThread* thread = nullptr;
-    const Alarms::Id* alarm = nullptr;
+    const SyscallEmulator::AlarmId* alarm = nullptr;
   };
 
   /// Lets threads run until a node may have written something or has ended, or a timer is due.
   void run_once() override {
     const Time timer = timers_.next_due().value_or(Time::max());
     for (Due due = find_due(); due.time <= timer && due.time < Time::max(); due = find_due()) {
-      machine_.now = std::max(machine_.now, due.time);
+      now_ = std::max(now_, due.time);
       if (due.thread) {
         on_deadline(*due.thread);
       } else if (due.alarm) {
-        due.node->wake_soon();
-        const Alarms::Id id = *due.alarm;  // firing may remove the alarm
-        syscalls_.alarms().fire(id);
-        if (id.second < 0) syscalls_.interrupt_parked(*due.node);  // by SIGALRM
-      } else if (due.node->next_wake <= machine_.now) {
+        syscalls_.fire_alarm(*due.alarm);
+      } else if (due.node->is_wake_due()) {
         wake(*due.node);
       }
       wait_until_all_stopped();
       if (due.thread || due.alarm) continue;
-      due.node->next_read = Time::max();
+      due.node->on_output_checked();
       poll_files(Time(0));
       return;
     }
-    machine_.now = std::max(machine_.now, next_timer());
+    now_ = std::max(now_, next_timer());
     timers_.pop_due(timer)();
   }
 
   Due find_due() {
     Due due;
-    for (TracedNode* const node : machine_.nodes) {
-      const Time next = std::min(node->next_wake, node->next_read);
-      if (next < due.time) due = {next, node};
-      if (node->paused) continue;
-      TracedThread* first = nullptr;
-      for (const auto& thread : node->threads)
-        if (thread->deadline < (first ? first->deadline : Time::max())) first = thread.get();
-      if (!first) continue;
-      if (const Time time = node->clock.to_global(first->deadline); time < due.time)
-        due = {time, node, first};
+    for (TracedNode* const node : nodes_) {
+      const auto [time, thread] = node->next_event();
+      if (time < due.time) due = {time, node, thread};
     }
-    for (const auto& [id, alarm] : syscalls_.alarms().pending())
-      if (const Time time = alarm.node->clock.to_global(alarm.deadline);
-          time < due.time && !alarm.node->paused)
-        due = {time, alarm.node, nullptr, &id};
+    for (const auto& [id, alarm] : syscalls_.alarms()) {
+      const Time time = alarm.node->due_time(alarm.deadline);
+      if (time < due.time) due = {time, alarm.node, nullptr, &id};
+    }
     return due;
   }
 
@@ -157,14 +284,9 @@ class Tracer : public TracedLoop {
 
   /// Lets the threads that the kernel has woken finish their system calls.
   void wake(TracedNode& node) {
-    node.next_wake = Time::max();
-    const auto is_busy = [](const auto& thread) {
-      return thread->state() == ThreadState::ready ||
-             (thread->state() == ThreadState::blocked && thread->is_printing());
-    };
-    if (std::ranges::none_of(node.threads, is_busy)) node.prints = 0;
-    for (std::size_t i = 0; i < node.threads.size(); ++i) {
-      TracedThread& thread = *node.threads[i];
+    node.on_wake();
+    for (std::size_t i = 0; i < node.threads().size(); ++i) {
+      TracedThread& thread = *node.threads()[i];
       if (thread.state() != ThreadState::blocked) continue;
       if (!early_stops_.contains(thread.tid) && thread.is_asleep()) continue;
       mark_running(thread);
@@ -174,8 +296,8 @@ class Tracer : public TracedLoop {
 
   /// Handles stops until no thread is running.
   void wait_until_all_stopped() {
-    while (!machine_.running.empty()) {
-      TracedThread& thread = *machine_.running.front();
+    while (!running_.empty()) {
+      TracedThread& thread = *running_.front();
       if (thread.stops_after_call())
         sched_yield();
       else
@@ -186,7 +308,7 @@ class Tracer : public TracedLoop {
       if (thread.is_asleep()) {
         if (!handle_next_stop(WNOHANG)) thread.set_state(ThreadState::blocked);  // unless it exited
       } else if (!thread.stops_after_call() && spin_detector_.charge_cpu(thread)) {
-        if (on_computing) on_computing(thread.node.host.id());
+        if (on_computing) on_computing(thread.node.id());
         ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
       }
     }
@@ -218,21 +340,21 @@ class Tracer : public TracedLoop {
   void handle_stop(TracedThread& thread, int status) {
     const int event = status >> 16;
     if (event == PTRACE_EVENT_STOP && !new_threads_.contains(thread.tid)) {
-      const auto [pause, stop] = spin_detector_.on_interrupt(thread);
+      const auto [max_pause, stop] = spin_detector_.on_interrupt(thread);
       if (stop) return handle_stop(thread, *stop);
-      return pause > Time(0) ? thread.make_ready(pause) : thread.keep_running();
+      return max_pause > Time(0) ? thread.preempt(max_pause) : thread.keep_running();
     }
-    if (!thread.stops_after_call()) thread.spin_count = thread.node.page->spin_count;
+    if (!thread.stops_after_call()) thread.count_clock_reads();
     spin_detector_.on_stop(thread, event == PTRACE_EVENT_SECCOMP);
     if (WIFEXITED(status) || WIFSIGNALED(status)) return handle_exit(thread, status);
 
     switch (event) {
       case PTRACE_EVENT_SECCOMP:
         syscalls_.begin_call(thread);
-        if (thread.syscall == SYS_exit_group) run_to_exit(thread);
+        if (thread.call() == SYS_exit_group) run_to_exit(thread);
         return;
       case PTRACE_EVENT_EXEC:
-        prepare_program(thread);
+        thread.node.on_exec(thread.tid);
         return thread.make_ready();
       case PTRACE_EVENT_CLONE:
       case PTRACE_EVENT_FORK:
@@ -251,20 +373,18 @@ class Tracer : public TracedLoop {
     TracedNode& node = thread.node;
     const pid_t child = tid_of_event(thread.tid);
     new_threads_.insert(child);
-    if (!node.has_program) {  // the namespace's first process has started the node (fork_node)
-      node.pid = child;
+    if (!node.has_program()) {  // the namespace's first process has started the node (launch.cpp)
       ptrace(PTRACE_DETACH, thread.tid, 0, 0);
       remove_thread(thread);
       return add_thread(node, child, child);
     }
     const bool is_thread =
         std::filesystem::exists(fmt::format("/proc/{}/task/{}", thread.pid, child));
-    if (node.other_inputs.contains(thread.pid)) node.other_inputs.insert(child);
-    thread.in_vfork = is_vfork;
+    if (node.has_other_input(thread.pid)) node.on_input_replaced(child);
     thread.set_state(ThreadState::ready);
     add_thread(node, child, is_thread ? thread.pid : child);
     wait_until_all_stopped();
-    return thread.in_vfork ? thread.resume(Until::end_of_syscall) : thread.make_ready();
+    return is_vfork ? thread.resume(Until::end_of_vfork) : thread.make_ready();
   }
 
   void handle_signal(TracedThread& thread, int signal) {
@@ -273,7 +393,7 @@ class Tracer : public TracedLoop {
     const bool is_effective = effective_signals(status) & signal_bit(signal);
     const bool only_stops = SIGSTOP <= signal && signal <= SIGTTOU;
     if (is_caught) syscalls_.abandon_wait(thread);
-    thread.signal = signal;
+    thread.deliver_on_resume(signal);
     if (is_effective && !is_caught && !only_stops) return run_to_exit(thread);
     thread.make_ready();
   }
@@ -282,13 +402,9 @@ class Tracer : public TracedLoop {
     TracedNode& node = thread.node;
     const pid_t tid = thread.tid;
     const bool is_process = tid == thread.pid;
-    if (tid == node.pid) node.status = status;
     remove_thread(thread);
-    node.wake_soon();
-    node.mark_killed_threads();
-    if (!is_process) return;
-    syscalls_.alarms().cancel_all(tid);
-    syscalls_.interrupt_parked(node);  // by SIGCHLD
+    node.on_exit(tid, status);
+    if (is_process) syscalls_.on_process_exit(node, tid);
   }
 
   /// The thread that calls execve() takes the place, and the id, of its process's first thread.
@@ -311,9 +427,9 @@ class Tracer : public TracedLoop {
   }
 
   void add_thread(TracedNode& node, pid_t tid, pid_t pid) {
-    node.threads.push_back(std::make_unique<TracedThread>(node, tid, pid));
-    threads_[tid] = node.threads.back().get();
-    mark_running(*node.threads.back());
+    node.add_thread(std::make_unique<TracedThread>(node, tid, pid, running_));
+    threads_[tid] = node.threads().back().get();
+    mark_running(*threads_[tid]);
   }
 
   void remove_thread(TracedThread& thread) {
@@ -322,13 +438,15 @@ class Tracer : public TracedLoop {
     early_stops_.erase(thread.tid);
     new_threads_.erase(thread.tid);
     threads_.erase(thread.tid);
-    std::erase_if(thread.node.threads, [&](const auto& each) { return each.get() == &thread; });
+    thread.node.remove_thread(thread);
   }
 
   cpu_set_t processors_before_;
   Random random_;
   bool power_fails_;
-  Machine machine_;
+  Time now_ = boot_time;
+  std::vector<TracedNode*> nodes_;
+  std::vector<TracedThread*> running_;  ///< in the order in which they resumed
   SyscallEmulator syscalls_;
   SpinDetector spin_detector_;
   std::map<pid_t, TracedThread*> threads_;
@@ -339,85 +457,38 @@ class Tracer : public TracedLoop {
   bool is_killing_ = false;  ///< kill() is running; ignore interrupts
 };
 
-/// The host of a node whose processes the tracer runs.
-class TracedHost : public ProcessHost {
+/// Lets the tracer start and kill a node's processes.
+class TracedHost final : public TracedNode {
  public:
-  TracedHost(Tracer& tracer, Machine& machine, Random random, const Strings& command,
-             const std::string& id, const NodeLog::Options& log, OnMessage on_message,
-             bool power_fails)
-      : ProcessHost(tracer, command, id, log, std::move(on_message)),
-        tracer_(tracer),
-        node_(*this, machine, random, directory()) {
-    if (power_fails) node_.disk = std::make_unique<Disk>(directory());
-  }
+  TracedHost(Tracer& tracer, const Strings& command, const std::string& id,
+             const NodeLog::Options& log, OnMessage on_message, Random seed, bool power_fails)
+      : TracedNode(tracer, command, id, log, std::move(on_message), seed, power_fails),
+        tracer_(tracer) {}
   ~TracedHost() override {
-    tracer_.kill(node_);  // even if it was interrupted while starting
+    tracer_.kill(*this);  // even if it was interrupted while starting
     kill();
-  }
-
-  void kill() override {
-    ProcessHost::kill();
-    node_.paused = false;
-  }
-  void pause() override { node_.paused = true; }
-  void resume() override { node_.paused = false; }
-  void set_clock_rate(double rate) override { node_.clock.set_rate(rate, node_.machine.now); }
-  void reseed(Random random) override { node_.random = random; }
-  Strings lose_unsynced() override {
-    Strings changed;
-    use_disk(node_, [&](Disk& disk) { changed = disk.lose_unsynced(node_.random); });
-    return changed;
-  }
-  void deliver(const Message& message) override {
-    ProcessHost::deliver(message);
-    write_input();
-  }
-  std::string note() const override {
-    if (!node_.outside_file.empty())
-      return "wrote to " + node_.outside_file + ", outside its directory: " +
-             (node_.disk ? "power failures do not affect that file, and " : "") +
-             "other nodes and seeds see the same file, so a seed may not repeat";
-    if (!node_.nondeterminism.empty()) return node_.nondeterminism + ", so a seed may not repeat";
-    if (node_.was_slowed_down)
-      return "printed continuously, so eddy slowed it down; leave out --simulate for full speed";
-    if (std::error_code error; node_.disk && !node_.syncs_names && !is_empty(directory(), error))
-      return "never synced a directory: POSIX lets a power failure remove even its synced files, "
-             "but eddy keeps them, as ext4 does";
-    return ProcessHost::note();
+    tracer_.remove(*this);
   }
 
  private:
   pid_t start_process(const Strings& command, Streams streams) override {
-    return tracer_.start(node_, command, streams);
+    return tracer_.start(*this, command, streams);
   }
   int end_process(bool /*is_exiting*/) override {
-    tracer_.kill(node_);
-    return node_.status;
-  }
-
-  // Each of these may unblock a thread that waits for the pipe.
-  void write_input() override {
-    ProcessHost::write_input();
-    tracer_.offer_input(node_);
-  }
-  void read_output() override {
-    node_.wake_soon();
-    ProcessHost::read_output();
-  }
-  void read_log() override {
-    node_.wake_soon();
-    ProcessHost::read_log();
+    tracer_.kill(*this);
+    return exit_status();
   }
 
   Tracer& tracer_;
-  TracedNode node_;
 };
 
 std::unique_ptr<NodeHost> Tracer::make_host(Strings command, const std::string& id,
                                             const NodeLog::Options& log,
                                             NodeHost::OnMessage on_message) {
-  return std::make_unique<TracedHost>(*this, machine_, random_.split(), command, id, log,
-                                      std::move(on_message), power_fails_);
+  auto host = std::make_unique<TracedHost>(*this, command, id, log, std::move(on_message),
+                                           random_.split(), power_fails_);
+  nodes_.push_back(host.get());
+  return host;
 }
 
 }  // namespace
