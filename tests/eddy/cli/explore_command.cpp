@@ -29,7 +29,7 @@ std::string schedule_command(const ExploredTest& test, const Schedule& schedule)
   defaults.time_limit_s = test.time_limit_s;  // this is the window
   return command_line(test, "explore", defaults,
                       fmt::format("--window {} --long-fault {} --script {} --schedule {}",
-                                  std::lround(1000 * test.time_limit_s), test.long_fault / 1ms,
+                                  std::lround(1000 * test.time_limit_s), test.fault_duration / 1ms,
                                   shell_quote(to_string(test, test.script)), to_string(schedule)));
 }
 

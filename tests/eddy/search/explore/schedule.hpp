@@ -12,7 +12,7 @@
 
 namespace eddy {
 
-/// What may happen at a choice point instead of the regular event. schedule.cpp describes each one.
+/// An alternative to the regular event at a choice point. schedule.cpp describes each one.
 enum class Deviation : std::uint8_t {
   lost,
   duplicated,

@@ -72,8 +72,203 @@ class StateHasher {
   Strings dequeued_;  ///< the receivers of messages that are not yet delivered
 };
 
-/// The network and the hosts call it before each message and each timer. These calls are the choice
-/// points. It also starts the script's operations, and ends all faults at the time limit.
+/// The faults of nodes that a schedule injects. Unlike those of a nemesis, several of one kind may
+/// overlap.
+class ExploredFaults {
+ public:
+  ExploredFaults(const ExploredTest& test, const TrialContext& context, StateHasher& hasher)
+      : test_(test), context_(context), hasher_(hasher) {}
+
+  /// Whether the node is paused or dead.
+  bool is_stopped(const std::string& node) const { return stopped_.contains(node); }
+
+  bool can_crash(const std::string& node) const {
+    const std::size_t count = context_.cluster.ids().size();
+    return test_.has_fault(FaultId::crash_stop) && !is_stopped(node) &&
+           count - context_.cluster.survivors().size() < max_crashes(count);
+  }
+
+  void inject(Deviation fault, const std::string& node) {
+    if (fault == Deviation::cut || fault == Deviation::deaf || fault == Deviation::mute)
+      isolate(fault, node);
+    else if (fault == Deviation::crashed)
+      crash(node);
+    else
+      stop(fault, node);
+  }
+
+  void end_all() {
+    for (auto& [number, fault] : std::exchange(active_, {})) fault.end();
+  }
+
+  /// Covers the state that the hasher's events do not imply.
+  StateHash hash() const {
+    StateHash state = 0;
+    for (const auto& [number, fault] : active_) mix(state, {fault.hash, ticks(fault.ends)});
+    return state;
+  }
+
+ private:
+  struct ActiveFault {
+    StateHash hash;  ///< of its kind and its node
+    Time ends;
+    std::function<void()> end;
+  };
+
+  void isolate(Deviation fault, const std::string& node) {
+    Cut cut;
+    for (const std::string& other : context_.cluster.ids()) {
+      if (other == node) continue;
+      if (fault != Deviation::deaf) cut.insert({node, other});
+      if (fault != Deviation::mute) cut.insert({other, node});
+    }
+    // Faults may overlap, so each op lists all links that are currently cut.
+    const auto record = [this] {
+      const auto& cuts = context_.network.faults().cut;
+      const Cut links(cuts.begin(), cuts.end());
+      context_.record_fault(links.empty() ? "stop-partition" : "start-partition",
+                            links.empty() ? Json() : Json{{"cut", links}});
+    };
+    context_.network.faults().add_cut(cut);
+    hasher_.add(node, to_string(fault), context_.loop.now());
+    record();
+    end_later(to_string(fault) + ' ' + node, [=, this] {
+      context_.network.faults().remove_cut(cut);
+      record();
+    });
+  }
+
+  void stop(Deviation fault, const std::string& node) {
+    const bool pauses = fault == Deviation::paused;
+    const FaultKind& kind = fault_kind(pauses ? FaultId::pause : FaultId::kill);
+    stopped_[node] = &kind;
+    if (pauses)
+      context_.cluster.pause(node);
+    else
+      context_.cluster.kill(node);
+    // Faults may overlap, so each op lists all nodes that are currently stopped.
+    const auto record = [this, node, &kind](const std::string& f) {
+      hasher_.add(node, f, context_.loop.now());
+      Json nodes = Json::array();
+      for (const auto& [stopped, how] : stopped_)
+        if (how == &kind) nodes.push_back(stopped);
+      context_.record_fault(nodes.empty() ? kind.end_f : kind.begin_f,
+                            nodes.empty() ? Json() : nodes);
+    };
+    record(kind.begin_f);
+    const auto end = [this, node, pauses, record, &kind] {
+      stopped_.erase(node);
+      record(kind.end_f);
+      if (pauses)
+        context_.cluster.resume(node);
+      else
+        context_.cluster.restart(node);
+    };
+    if (fault == Deviation::killed)
+      end();
+    else
+      end_later(to_string(fault) + ' ' + node, end);
+  }
+
+  void crash(const std::string& node) {
+    const FaultKind& kind = fault_kind(FaultId::crash_stop);
+    stopped_[node] = &kind;
+    context_.cluster.crash(node);
+    hasher_.add(node, kind.begin_f, context_.loop.now());
+    context_.record_fault(kind.begin_f, Json::array({node}));
+  }
+
+  void end_later(const std::string& fault, std::function<void()> end) {
+    const Time when = context_.loop.now() + test_.fault_duration;
+    active_[++last_number_] = {hash_of(fault), when, std::move(end)};
+    context_.loop.at(when, [this, number = last_number_] {
+      if (auto over = active_.extract(number)) over.mapped().end();
+    });
+  }
+
+  const ExploredTest& test_;
+  const TrialContext& context_;
+  StateHasher& hasher_;
+  std::map<std::string, const FaultKind*> stopped_;
+  std::map<int, ActiveFault> active_;  ///< numbered in the order of their injection
+  int last_number_ = 0;
+};
+
+/// Begins the script's operations in order, each after its wait and when its worker is idle.
+class ScriptRunner {
+ public:
+  /// `is_late` is called when an operation is due. If it returns true, the operation waits for
+  /// on_timer(). `on_end` is called after each operation.
+  ScriptRunner(const ExploredTest& test, EventLoop& loop, Workers& workers, StateHasher& hasher,
+               std::function<bool(const std::string& event)> is_late, std::function<void()> on_end)
+      : test_(test),
+        loop_(loop),
+        workers_(workers),
+        hasher_(hasher),
+        is_late_(std::move(is_late)),
+        on_end_(std::move(on_end)) {}
+
+  bool is_over() const { return ended_ == test_.script.size(); }
+  bool can_begin_early() const {
+    return begun_ > 0 && begun_ < test_.script.size() && is_next_idle();
+  }
+
+  /// Schedules the next operation. It no longer waits for a timer.
+  void plan_next(bool has_waited = false) {
+    waits_for_timer_ = false;
+    if (begun_ == test_.script.size() || next_operation_) return;
+    const Time wait = has_waited ? Time(0) : test_.script[begun_].wait;
+    // Leaves time to handle the messages of the last operation.
+    next_operation_ = loop_.now() + wait + (test_.sees_timers() ? Time(1) : 10ms);
+    loop_.at(*next_operation_, [this, number = begun_] {
+      next_operation_.reset();
+      if (begun_ != number) return plan_next();  // it has begun early
+      if (!is_next_idle()) return;
+      waits_for_timer_ = is_late_(fmt::format("operation {} of the script", begun_ + 1));
+      if (!waits_for_timer_) begin_next();
+    });
+  }
+
+  void begin_next() {
+    const ScriptedOperation& operation = test_.script[begun_++];
+    waits_for_timer_ = false;
+    hasher_.add("operations", "begin", loop_.now());
+    workers_.at(operation.worker).perform(operation.invocation, [this, number = begun_] {
+      ++ended_;
+      hasher_.add("operations", fmt::format("end {}", number), loop_.now());
+      if (!waits_for_timer_) plan_next();
+      on_end_();
+    });
+    plan_next();
+  }
+
+  void on_timer() {
+    if (waits_for_timer_) plan_next(/*has_waited=*/true);
+  }
+
+  StateHash hash() const {
+    StateHash state = 0;
+    mix(state, {begun_, ended_, waits_for_timer_, ticks(next_operation_.value_or(Time(-1)))});
+    return state;
+  }
+
+ private:
+  bool is_next_idle() const { return workers_.at(test_.script[begun_].worker).is_idle(); }
+
+  const ExploredTest& test_;
+  EventLoop& loop_;
+  Workers& workers_;
+  StateHasher& hasher_;
+  std::function<bool(const std::string& event)> is_late_;
+  std::function<void()> on_end_;
+
+  std::size_t begun_ = 0;  ///< operations started so far
+  std::size_t ended_ = 0;
+  bool waits_for_timer_ = false;        ///< the next operation is deferred until a timer fires
+  std::optional<Time> next_operation_;  ///< when the next operation starts, if planned
+};
+
+/// Runs one schedule. Each delivery and each timer is a choice point, until the time limit.
 class ScheduleDriver : public TrialDriver {
  public:
   ScheduleDriver(const ExploredTest& test, const Schedule& schedule, DriverLog& log,
@@ -83,10 +278,12 @@ class ScheduleDriver : public TrialDriver {
   void begin(const TrialContext& context, Workers& workers,
              std::function<void()> on_over) override {
     context_ = &context;
-    workers_ = &workers;
+    faults_.emplace(test_, context, hasher_);
+    const auto ask = [this](const std::string& event) { return is_late(event); };
+    script_.emplace(test_, context.loop, workers, hasher_, ask, [this] { end_if_over(); });
     on_over_ = std::move(on_over);
-    context.loop.after(test_.time_limit(), [this] { close(); });
-    plan_operation();
+    context.loop.after(test_.time_limit(), [this] { end_window(); });
+    script_->plan_next();
   }
 
   void observe(const NetworkEvent& event) override { hasher_.observe(event); }
@@ -100,17 +297,8 @@ class ScheduleDriver : public TrialDriver {
     bool until_timer;  ///< waits for the receiver's next timer instead of its next event
   };
 
-  /// A fault that has begun, and how it ends.
-  struct ActiveFault {
-    std::string what;
-    Time ends;
-    std::function<void()> end;
-  };
-
-  bool has_choice_points() const { return context_ && !closed_; }
+  bool has_choice_points() const { return context_ && !window_is_over_; }
   bool is_node(const std::string& id) const { return contains(context_->cluster.ids(), id); }
-
-  // Choice points
 
   /// Passes the choice point before an event of the node. Returns the scheduled deviation, if any.
   std::optional<Deviation> pass_choice_point(std::vector<Deviation> offered,
@@ -132,35 +320,32 @@ class ScheduleDriver : public TrialDriver {
                                    event, to_string(choice.deviation), join(names, ", ")));
     }
     log_.deviations.push_back(
-        describe(choice.deviation, event, node, test_.long_fault, sees_timers_));
+        describe(choice.deviation, event, node, test_.fault_duration, test_.sees_timers()));
     return choice.deviation;
   }
 
   StateHash state() const {
     StateHash state = hasher_.state();
-    mix(state, {ticks(context_->loop.now()), ticks(next_operation_.value_or(Time(-1)))});
-    mix(state, {begun_, ended_, waits_for_timer_});
+    mix(state, {ticks(context_->loop.now()), script_->hash(), faults_->hash()});
     for (const Held& held : held_) mix(state, {held.hash, held.until_timer});
     for (const std::string& node : timer_first_) mix(state, {hash_of(node)});
-    for (const auto& [number, fault] : faults_)
-      mix(state, {hash_of(fault.what), ticks(fault.ends)});
     return state;
   }
 
   /// Offers the node's faults in addition to `offered`. Operations may begin before the event.
   std::optional<Deviation> before_event(const std::string& member, std::vector<Deviation> offered,
                                         const std::string& event) {
-    if (is_node(member) && !stopped_.contains(member))
+    if (is_node(member) && !faults_->is_stopped(member))
       offered.insert(offered.end(), {Deviation::cut, Deviation::deaf, Deviation::mute,
                                      Deviation::paused, Deviation::killed, Deviation::dead});
-    if (is_node(member) && can_crash(member)) offered.push_back(Deviation::crashed);
+    if (is_node(member) && faults_->can_crash(member)) offered.push_back(Deviation::crashed);
     offered = filter_deviations(offered, test_.faults);
     for (;;) {
       std::vector<Deviation> now = offered;
-      if (next_can_begin()) now.push_back(Deviation::early);
+      if (script_->can_begin_early()) now.push_back(Deviation::early);
       const auto chosen = pass_choice_point(std::move(now), event, member);
       if (chosen != Deviation::early) return chosen;
-      begin_operation();
+      script_->begin_next();
     }
   }
 
@@ -179,7 +364,7 @@ class ScheduleDriver : public TrialDriver {
         fmt::format("{}'s {} to {}", message.src, type_of(message.body), receiver);
     const std::string event = fmt::format("{} #{}", name, ++messages_[name]);
     // `init` is never a choice point.
-    if (!has_choice_points() || message.src == init_client || stopped_.contains(receiver))
+    if (!has_choice_points() || message.src == init_client || faults_->is_stopped(receiver))
       return Action::deliver;
 
     std::vector<Deviation> offered;
@@ -206,7 +391,7 @@ class ScheduleDriver : public TrialDriver {
         expect_timer(receiver);
         return Action::hold;
       default:
-        inject_fault(*chosen, receiver);
+        faults_->inject(*chosen, receiver);
         return Action::deliver;
     }
   }
@@ -214,8 +399,8 @@ class ScheduleDriver : public TrialDriver {
   bool before_timers(const std::string& node) override {
     if (has_choice_points()) {
       const auto chosen = before_event(node, {}, "a timer of " + node);
-      if (chosen) inject_fault(*chosen, node);
-      if (stopped_.contains(node) || chosen == Deviation::killed) return false;
+      if (chosen) faults_->inject(*chosen, node);
+      if (faults_->is_stopped(node) || chosen == Deviation::killed) return false;
     }
     hasher_.add(node, "timer", has_choice_points() ? context_->loop.now() : Time(0));
     return true;
@@ -229,13 +414,18 @@ class ScheduleDriver : public TrialDriver {
     if (!context_) return;
     timer_first_.erase(node);
     after_event(node, true);
-    if (!waits_for_timer_) return;
-    waits_for_timer_ = false;
-    plan_operation(/*has_waited=*/true);
+    script_->on_timer();
+  }
+
+  bool is_late(const std::string& event) {
+    if (!has_choice_points() || !pass_choice_point({Deviation::late}, event, "")) return false;
+    expect_timer(context_->cluster.ids().front());
+    return true;
   }
 
   void expect_timer(const std::string& node) {
-    if (!sees_timers_) context_->loop.after(test_.long_fault, [this, node] { after_timers(node); });
+    if (!test_.sees_timers())
+      context_->loop.after(test_.fault_duration, [this, node] { after_timers(node); });
   }
 
   /// Releases the messages that were waiting for this event.
@@ -249,154 +439,26 @@ class ScheduleDriver : public TrialDriver {
     if (released > 0 || is_timer) context_->network.release(member);
   }
 
-  // Faults of nodes
-
-  void inject_fault(Deviation fault, const std::string& node) {
-    if (fault == Deviation::cut || fault == Deviation::deaf || fault == Deviation::mute)
-      isolate(fault, node);
-    else if (fault == Deviation::crashed)
-      crash(node);
-    else
-      stop(fault, node);
-  }
-
-  void isolate(Deviation fault, const std::string& node) {
-    Cut cut;
-    for (const std::string& other : context_->cluster.ids()) {
-      if (other == node) continue;
-      if (fault != Deviation::deaf) cut.insert({node, other});
-      if (fault != Deviation::mute) cut.insert({other, node});
-    }
-    // Faults may overlap, so each op lists all links that are currently cut.
-    const auto record = [this] {
-      const auto& cuts = context_->network.faults().cut;
-      const Cut links(cuts.begin(), cuts.end());
-      context_->record_fault(links.empty() ? "stop-partition" : "start-partition",
-                             links.empty() ? Json() : Json{{"cut", links}});
-    };
-    context_->network.faults().add_cut(cut);
-    hasher_.add(node, to_string(fault), context_->loop.now());
-    record();
-    end_later(to_string(fault) + ' ' + node, [=, this] {
-      context_->network.faults().remove_cut(cut);
-      record();
-    });
-  }
-
-  void stop(Deviation fault, const std::string& node) {
-    const bool pauses = fault == Deviation::paused;
-    const FaultKind& kind = fault_kind(pauses ? FaultId::pause : FaultId::kill);
-    stopped_[node] = &kind;
-    if (pauses)
-      context_->cluster.pause(node);
-    else
-      context_->cluster.kill(node);
-    // Faults may overlap, so each op lists all nodes that are currently stopped.
-    const auto record = [this, node, &kind](const std::string& f) {
-      hasher_.add(node, f, context_->loop.now());
-      Json nodes = Json::array();
-      for (const auto& [stopped, how] : stopped_)
-        if (how == &kind) nodes.push_back(stopped);
-      context_->record_fault(nodes.empty() ? kind.end_f : kind.begin_f,
-                             nodes.empty() ? Json() : nodes);
-    };
-    record(kind.begin_f);
-    const auto end = [this, node, pauses, record, &kind] {
-      stopped_.erase(node);
-      record(kind.end_f);
-      if (pauses)
-        context_->cluster.resume(node);
-      else
-        context_->cluster.restart(node);
-    };
-    if (fault == Deviation::killed)
-      end();
-    else
-      end_later(to_string(fault) + ' ' + node, end);
-  }
-
-  bool can_crash(const std::string& node) const {
-    const std::size_t count = context_->cluster.ids().size();
-    return test_.has_fault(FaultId::crash_stop) && !stopped_.contains(node) &&
-           count - context_->cluster.survivors().size() < max_crashes(count);
-  }
-
-  void crash(const std::string& node) {
-    const FaultKind& kind = fault_kind(FaultId::crash_stop);
-    stopped_[node] = &kind;
-    context_->cluster.crash(node);
-    hasher_.add(node, kind.begin_f, context_->loop.now());
-    context_->record_fault(kind.begin_f, Json::array({node}));
-  }
-
-  void end_later(const std::string& fault, std::function<void()> end) {
-    const std::uint32_t number = next_choice_point_;
-    const Time when = context_->loop.now() + test_.long_fault;
-    faults_[number] = {fault, when, std::move(end)};
-    context_->loop.at(when, [this, number] {
-      if (auto over = faults_.extract(number)) over.mapped().end();
-      end_if_over();
-    });
-  }
-
-  // Operations
-
-  bool next_can_begin() const {
-    return begun_ < test_.script.size() && begun_ > 0 &&
-           workers_->at(test_.script[begun_].worker).is_idle();
-  }
-
-  /// Schedules the next operation, normally after its wait in the script. It is deferred if the
-  /// schedule says `late` or its worker is busy.
-  void plan_operation(bool has_waited = false) {
-    if (begun_ == test_.script.size() || next_operation_) return;
-    const Time wait = has_waited ? Time(0) : test_.script[begun_].wait;
-    const Time handling_time = sees_timers_ ? Time(1) : 10ms;  // for the last operation's messages
-    next_operation_ = context_->loop.now() + wait + handling_time;
-    context_->loop.at(*next_operation_, [this, number = begun_] {
-      next_operation_.reset();
-      if (begun_ != number) return plan_operation();  // it has begun early
-      if (!workers_->at(test_.script[begun_].worker).is_idle()) return;
-      const std::string event = fmt::format("operation {} of the script", begun_ + 1);
-      waits_for_timer_ = has_choice_points() && pass_choice_point({Deviation::late}, event, "");
-      if (!waits_for_timer_) return begin_operation();
-      expect_timer(context_->cluster.ids().front());
-    });
-  }
-
-  void begin_operation() {
-    const ScriptedOperation& operation = test_.script[begun_++];
-    waits_for_timer_ = false;
-    hasher_.add("operations", "begin", context_->loop.now());
-    workers_->at(operation.worker).perform(operation.invocation, [this, number = begun_] {
-      ++ended_;
-      hasher_.add("operations", fmt::format("end {}", number), context_->loop.now());
-      if (!waits_for_timer_) plan_operation();
-      end_if_over();
-    });
-    plan_operation();
-  }
-
-  void close() {
+  void end_window() {
     // An idle node has no event before which it could crash.
     for (const std::string& node : context_->cluster.ids()) {
-      if (!can_crash(node)) continue;
+      if (!faults_->can_crash(node)) continue;
       hasher_.add(node, "end of the window", context_->loop.now());
-      if (pass_choice_point({Deviation::crashed}, "the end of the window", node)) crash(node);
+      if (pass_choice_point({Deviation::crashed}, "the end of the window", node))
+        faults_->inject(Deviation::crashed, node);
     }
-    closed_ = true;
+    window_is_over_ = true;
     timer_first_.clear();
     held_.clear();
     for (const std::string& node : context_->cluster.ids()) context_->network.release(node);
     for (const std::string& service : service_names) context_->network.release(service);
-    for (auto& [number, fault] : std::exchange(faults_, {})) fault.end();
-    waits_for_timer_ = false;
-    plan_operation();
+    faults_->end_all();
+    script_->plan_next();
     end_if_over();
   }
 
   void end_if_over() {
-    if (!closed_ || ended_ < test_.script.size() || !on_over_) return;
+    if (!window_is_over_ || !script_->is_over() || !on_over_) return;
     std::exchange(on_over_, nullptr)();
   }
 
@@ -404,14 +466,12 @@ class ScheduleDriver : public TrialDriver {
   const Schedule& schedule_;
   DriverLog& log_;
   const StateHashes* known_;
-  /// Whether nodes report their timers. Processes do not, so a wait for their next timer lasts as
-  /// long as a fault instead.
-  const bool sees_timers_ = test_.hosting != Hosting::traced;
-  // These are null until begin().
+  // These are empty until begin().
   const TrialContext* context_ = nullptr;
-  Workers* workers_ = nullptr;
+  std::optional<ExploredFaults> faults_;
+  std::optional<ScriptRunner> script_;
   std::function<void()> on_over_;
-  bool closed_ = false;  ///< the time limit has passed, so there are no more choice points
+  bool window_is_over_ = false;  ///< the time limit has passed, so there are no more choice points
 
   std::uint32_t next_choice_point_ = 0;
   StateHasher hasher_;
@@ -419,13 +479,6 @@ class ScheduleDriver : public TrialDriver {
 
   std::vector<Held> held_;
   std::set<std::string> timer_first_;  ///< nodes whose messages wait for their next timer
-  std::map<std::string, const FaultKind*> stopped_;  ///< the nodes that are paused or dead
-  std::map<std::uint32_t, ActiveFault> faults_;      ///< by the choice point after their beginning
-
-  std::size_t begun_ = 0;  ///< operations started so far
-  std::size_t ended_ = 0;
-  bool waits_for_timer_ = false;        ///< the next operation is deferred until a timer fires
-  std::optional<Time> next_operation_;  ///< when the next operation starts, if planned
 };
 
 }  // namespace

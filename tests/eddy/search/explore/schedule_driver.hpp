@@ -16,7 +16,10 @@ namespace eddy {
 /// A tiny test whose schedules are all run. They may deviate until its time limit.
 struct ExploredTest : Test {
   ClientScript script;
-  Time long_fault = 1s;  ///< how long a node is cut off, paused or dead
+  Time fault_duration = 1s;  ///< how long a node is cut off, paused or dead
+
+  /// Processes do not report their timers, so a wait for their next timer lasts as long as a fault.
+  bool sees_timers() const { return hosting != Hosting::traced; }
 };
 
 using StateHash = std::uint64_t;
@@ -32,7 +35,7 @@ struct ChoicePoint {
   std::vector<Deviation> offered;
 };
 
-/// What a driver records of its trial.
+/// The record that a driver keeps of its trial.
 struct DriverLog {
   Strings deviations;                      ///< one sentence per deviation so far
   std::vector<ChoicePoint> choice_points;  ///< those after the schedule's last deviation

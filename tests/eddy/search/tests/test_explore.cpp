@@ -140,7 +140,7 @@ TEST_CASE("a schedule that leaves nothing to judge is inconclusive") {
   ExploredTest paused = tiny("broadcast", "n0 broadcast 1", 2, {"pause"});
   paused.time_limit_s = 10;
   CHECK(explore(paused, {.deviations = 1}).levels.at(1).inconclusive == 0);
-  paused.long_fault = 8s;  // longer than a client waits
+  paused.fault_duration = 8s;  // longer than a client waits
   CHECK(explore(paused, {.deviations = 1}).levels.at(1).inconclusive > 0);
 }
 
