@@ -101,8 +101,7 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
 
 /// Clojure's `compare`, which Maelstrom's checkers sort by. Returns a negative number, 0 or a
 /// positive number. Null comes first, numbers are ordered by value (1 equals 1.0), and lists by
-/// length and then by element. Throws UncheckableHistory for objects and for values of different
-/// types.
+/// length and then by element. Throws UncheckableHistory for objects or mixed types.
 int compare_values(const Json& a, const Json& b);
 
 /// Returns the element at index floor(q * size), or the last one. `sorted` must not be empty.

@@ -132,8 +132,7 @@ void check_all_reads(const History& history, CheckResult& result) {
   }
 }
 
-/// Every final read must return the sum of all acknowledged adds, plus any of the adds whose
-/// outcome is unknown.
+/// Every final read must return the sum of all acknowledged adds and any with unknown outcomes.
 CheckResult check_counter(const History& history, const CheckOptions&) {
   std::vector<const Op*> final_reads;
   for (const Op& op : history) {

@@ -31,8 +31,7 @@ Json range_of(const Ops& generated) {
   return Json::array({least, greatest});
 }
 
-/// Returns [[id, count], ...] of the 48 most frequent duplicates, sorted by id. Ties go to the
-/// greater id.
+/// Returns the 48 most frequent duplicates as [id, count], sorted by id. Greater ids win ties.
 Json most_frequent(const Duplicates& duplicates) {
   std::vector<std::pair<Json, Ops>> ids(duplicates.rbegin(), duplicates.rend());
   std::ranges::stable_sort(

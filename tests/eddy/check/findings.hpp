@@ -30,8 +30,7 @@ struct Details {
   Symptom symptom = Symptom::other;
 };
 
-/// Text that keeps track of the operations, key and value that it mentions, so that a report can
-/// show them in full.
+/// Text that records which operations, key and value it mentions, so that a report can show them.
 class Sentence {
   static std::string printable(const Json& value) { return short_json(value); }
   static std::string printable(const Sentence& sentence) { return sentence.text; }
@@ -69,8 +68,7 @@ class Sentence {
   void add_mentions(const auto&) {}  // other types mention nothing
 };
 
-/// Returns `words`, linked to the operation. Empty words add the operation to the evidence without
-/// naming it.
+/// Returns `words`, linked to the operation. Pass "" to add the operation only to the evidence.
 Sentence mention(const Op& op, std::string words);
 
 /// Mentions the operation by its client: "c4 of n0", or "process 3" if the client is unknown.
@@ -111,8 +109,7 @@ Json to_json(const Finding& finding);
 
 /// Kinds of findings that other code refers to by name.
 namespace finding_kind {
-/// A reply that does not match its request. This can cause other anomalies, so it is reported
-/// first.
+/// A reply that does not match its request. Reported first, as it can cause other anomalies.
 inline constexpr char mismatched_reply[] = "mismatched-reply";
 inline constexpr char silenced[] = "silenced";
 inline constexpr char lost[] = "lost";

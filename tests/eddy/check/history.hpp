@@ -57,8 +57,7 @@ struct Op {
   /// Whether the error has the form [name, ...].
   bool has_error(const std::string& name) const { return error.is_array() && error_name() == name; }
   bool is_missing_key() const { return has_error("key-does-not-exist"); }
-  /// Whether the operation timed out because its reply, which error_text() describes, matched no
-  /// request.
+  /// Whether the operation timed out because its reply matched no request. See error_text().
   bool had_uncorrelated_reply() const { return has_error(net_timeout) && !error_text().empty(); }
 };
 

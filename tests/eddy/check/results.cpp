@@ -97,9 +97,7 @@ void check_nodes_recover(const History& history, Time load_end, CheckResult& res
   for (const auto& [invocation, op] : completed_ops(history))
     if (invocation.final || invocation.time_ns > load_end.count())
       final_ops[op.node].push_back(&op);
-  const auto is_answer = [](const Op* op) {
-    return op->type == OpType::ok || op->is_missing_key();
-  };
+  const auto is_answer = [](auto op) { return op->type == OpType::ok || op->is_missing_key(); };
   for (const auto& [node, ops] : final_ops) {
     if (std::ranges::any_of(ops, is_answer)) continue;
     const Op& first = *ops.front();

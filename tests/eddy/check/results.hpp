@@ -8,8 +8,7 @@
 
 #include "tests/eddy/check/checker.hpp"
 
-// Combines a workload's checker with the checks that apply to every workload, and explains why a
-// history is not valid.
+// Combines a workload's checker with the checks for all workloads, and explains failures.
 
 namespace eddy {
 

@@ -13,8 +13,7 @@ unsigned code_point(std::string_view character) {
   return code;
 }
 
-/// True for DEL, the C1 controls, line separators and bidirectional controls. load.js
-/// has the same list.
+/// True for DEL, C1 controls, line separators and bidirectional controls, as in load.js.
 bool controls_display(unsigned code) {
   return (code >= 0x7f && code <= 0x9f) || code == 0x61c || code == 0x200e || code == 0x200f ||
          (code >= 0x2028 && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069);

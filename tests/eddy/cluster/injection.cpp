@@ -20,8 +20,7 @@ std::size_t majority(std::size_t count) {
   return count / 2 + 1;
 }
 
-/// Cuts the links, in both directions, between the first `inside` nodes and the nodes from index
-/// `first_outside` on.
+/// Cuts the links between nodes[0, inside) and nodes[first_outside, end), in both directions.
 Cut cut_between(const Strings& nodes, std::size_t inside, std::size_t first_outside) {
   Cut cut;
   for (std::size_t i = 0; i < inside; ++i)

@@ -147,8 +147,7 @@ bool is_runtime_library(const std::string& file) {
   return file.starts_with("ld-") || contains(names, file.substr(0, file.find('.')));
 }
 
-/// Whether the function uses process-wide state: a random generator, the environment, threads or
-/// files.
+/// Whether the function uses process-wide state: random numbers, environment, threads or files.
 bool uses_process_state(const std::string& name) {
   static const Strings functions = {"rand",    "random",   "drand48",  "lrand48", "mrand48",
                                     "setenv",  "putenv",   "getpid",   "fork",    "pthread_create",

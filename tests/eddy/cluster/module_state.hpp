@@ -1,7 +1,6 @@
 #pragma once
 
-// Finds the global state in a module, which simulated nodes would share if they ran the same loaded
-// code.
+// Finds a module's global state, which simulated nodes would share if it were loaded only once.
 
 #include <string>
 #include <string_view>

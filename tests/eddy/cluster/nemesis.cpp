@@ -201,8 +201,7 @@ void TargetedNemesis::reset(TargetedFault& fault) {
   fault.heal = nullptr;
 }
 
-/// Kills are short: a node that restarts within milliseconds rejoins a round that is still in
-/// progress.
+/// Kills are short, so that the restarted node rejoins a round that is still in progress.
 Time TargetedNemesis::draw_duration(TargetedFault& fault) const {
   if (fault.kind.has(FaultKind::kills))
     return log_uniform(1ms, std::clamp<Time>(context_.interval, 2ms, max_targeted_downtime),

@@ -74,8 +74,7 @@ struct LinkFaults {
   }
 };
 
-/// Maelstrom's network. Each receiver has a queue ordered by delivery time, and handles one message
-/// at a time.
+/// Maelstrom's network. Each receiver handles one message at a time, from a queue sorted by time.
 class Network {
  public:
   enum class Role { node, service, client };

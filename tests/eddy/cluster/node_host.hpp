@@ -102,8 +102,7 @@ class NodeHost {
   /// Returns a warning to print after the node's name, or "".
   virtual std::string note() const { return ""; }
 
-  /// Throws a NodeFailure that shows the cause, the offending output if any, and the end of the
-  /// log.
+  /// Throws a NodeFailure that shows the cause, any offending output, and the end of the log.
   [[noreturn]] void fail(FailureKind kind, const std::string& cause, const std::string& line = "",
                          const std::string& invariant = "");
 

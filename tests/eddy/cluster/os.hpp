@@ -120,8 +120,7 @@ Strings take_lines(std::string& text);
 
 // Directories
 
-/// A new, empty directory under $TMPDIR. The destructor removes it, whatever the permissions of its
-/// subdirectories are.
+/// A new, empty directory under $TMPDIR. The destructor removes it, even if it is read-only.
 class TemporaryDirectory {
  public:
   TemporaryDirectory();

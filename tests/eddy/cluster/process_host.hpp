@@ -34,8 +34,7 @@ class ProcessHost : public NodeHost {
   const std::filesystem::path& directory() const { return directory_.path(); }
   /// Starts the program in the node's directory, and returns its process id.
   virtual pid_t start_process(const Strings& command, Streams streams);
-  /// Kills the process and its children, after a grace period if `is_exiting`. Returns the status
-  /// from waitpid().
+  /// Kills the process group, after a grace period if `is_exiting`. Returns the waitpid() status.
   virtual int end_process(bool is_exiting);
 
   virtual void write_input();

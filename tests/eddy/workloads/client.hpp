@@ -38,8 +38,7 @@ class ClientPort {
  public:
   virtual ~ClientPort() = default;
 
-  /// Sends a request. Calls back once: with the reply's body and its error, if any, or with a
-  /// timeout.
+  /// Sends a request, and calls back once: with the reply's body and any error, or with a timeout.
   virtual void rpc(Json body, std::function<void(RpcResult)> callback) = 0;
 };
 

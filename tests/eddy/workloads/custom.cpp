@@ -175,8 +175,7 @@ void custom_client(const Invocation& invocation, ClientPort& port, Done done) {
   });
 }
 
-/// Replaces references to operations with their clients: "#17 read 3" becomes
-/// "c2 of n1 read 3".
+/// Replaces op indices with their clients: "#17 read 3" becomes "c2 of n1 read 3".
 Sentence sentence_of(const std::string& text, const History& history) {
   Sentence sentence;
   for (std::size_t at = 0; at < text.size();) {

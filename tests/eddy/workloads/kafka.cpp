@@ -141,8 +141,7 @@ class KafkaGenerator {
         p_assign_(options.strict ? 1.0 / 6 : 1.0 / 64),
         pool_(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key) {}
 
-  /// Generates sends and polls with equal probability. Occasionally an operation is preceded by an
-  /// assign of its key.
+  /// Generates as many sends as polls. Occasionally it first assigns the operation's key.
   Invocation next(int /*worker*/, Random& random) {
     if (!upcoming_) upcoming_ = pool_.next(random);
     const std::string key = std::to_string(upcoming_->key);

@@ -1,5 +1,4 @@
-// The kafka checker, after jepsen.tests.kafka: no message may be lost, duplicated, skipped or
-// reordered.
+// The kafka checker, after Jepsen's: no message may be lost, duplicated, skipped or reordered.
 
 #include <set>
 #include <utility>
@@ -265,9 +264,8 @@ void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
       if (!polled.op || offset.value_or(polled.offset) >= polled.offset) continue;
       result.add_strict_only(
           "late-insert",
-          Sentence(
-              "{} sent {}, which got offset {}, although {} had already polled up to offset {}.",
-              op->client(), message->name(), *offset, polled.op->client(), polled.offset));
+          Sentence("{} sent {}, which got offset {}, although {} had polled up to offset {}.",
+                   op->client(), message->name(), *offset, polled.op->client(), polled.offset));
     }
   }
 }
@@ -330,8 +328,7 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   const TxnGraph graph = build_graph(history);
   if (!graph.has_data_edges && !graph.has_realtime_edges)
     result.add("empty-transaction-graph",
-               "no operation began after another one or polled its message, so there is nothing to "
-               "check.",
+               "no operation depends on another one, so there is nothing to check.",
                Symptom::too_little_data);
   const std::vector<int> groups =
       strong_components(graph.digraph, {Phenomenon::g1c, Order::realtime});

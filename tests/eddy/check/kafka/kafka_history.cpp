@@ -113,8 +113,7 @@ void build_logs(KafkaHistory& history) {
   }
 }
 
-/// Returns the highest offset that the operation sent or polled for each key, or -1 for an empty
-/// poll.
+/// Returns the highest offset that the operation sent or polled, by key; -1 for an empty poll.
 Offsets reached_offsets(const KafkaOp& op) {
   Offsets reached;
   for (const auto* records : {&op.sends, &op.polls})

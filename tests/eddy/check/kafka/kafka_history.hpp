@@ -98,8 +98,7 @@ struct KafkaEvent {
   bool is_end;
 };
 
-/// The clients' operations, and the logs reconstructed from them. They point to each other and into
-/// the History.
+/// The operations and the logs derived from them. They point to each other and into the History.
 struct KafkaHistory {
   std::deque<KafkaLog> logs;
   std::deque<KafkaOp> ops;         ///< in order of completion

@@ -79,15 +79,13 @@ class KeyChecker {
   /// Throws UncheckableHistory where Maelstrom's checker throws.
   void add_operation(const Op& op, const Op* other) {
     if (op.type != OpType::invoke) {
-      if (op.type != OpType::info && !other)
-        throw UncheckableHistory("no-invocation",
-                                 client_of(op) + " ended an operation that never began");
-      return;
+      if (op.type == OpType::info || other) return;
+      throw UncheckableHistory("no-invocation",
+                               client_of(op) + " ended an operation that never began");
     }
     if (crashed_processes_.contains(op.process))
-      throw UncheckableHistory("process-reused", client_of(op) +
-                                                     " continued after an operation on this "
-                                                     "key whose outcome is unknown");
+      throw UncheckableHistory("process-reused",
+                               client_of(op) + " continued after an unknown outcome on this key");
     if (other && found_no_value(*other)) {
       has_ignored_reply_ = true;
       if (strict_) {

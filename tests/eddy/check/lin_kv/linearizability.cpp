@@ -110,8 +110,7 @@ class Search {
     open_writes_.push_back(op);
   }
 
-  /// Finds all configurations in which the operation has taken effect, possibly after other open
-  /// writes.
+  /// Finds all configurations in which `op` has taken effect, possibly after other open writes.
   Verdict end(std::uint32_t op) {
     ConfigurationSet found;
     // Those with few pending operations come first, because they subsume others.
@@ -177,8 +176,7 @@ class Search {
     order.push_back({op, static_cast<std::uint32_t>(configuration.value)});
   }
 
-  /// Equal writes without an end are interchangeable, so the search tries them only in order of
-  /// invocation.
+  /// Equal writes without an end are interchangeable, so they are tried only in invocation order.
   bool are_equivalent(std::uint32_t a, std::uint32_t b) const {
     return !ops_[b].ret && ops_[a].kind == ops_[b].kind && ops_[a].value == ops_[b].value &&
            (ops_[a].kind != RegisterOp::Kind::cas || ops_[a].from == ops_[b].from);

@@ -20,8 +20,7 @@ struct RegisterOp {
   std::size_t value = 0;  ///< the value read or written; for a cas, the new value
   std::size_t from = 0;   ///< for a cas, the value that it requires
   std::size_t call = 0;   ///< position of its invocation in the history
-  /// Position of its completion. Without one, the operation may take effect at any later time or
-  /// never.
+  /// Position of its completion. Without one, it may take effect at any later time or never.
   std::optional<std::size_t> ret = {};
 
   /// Whether it can take effect if the register holds this value.

@@ -266,8 +266,7 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
     has_edges |= (kind.order == Order::process && graph.has_process_edges) ||
                  (kind.order == Order::realtime && graph.has_realtime_edges);
   if (!has_edges) {
-    // Maelstrom's verdict is then invalid for registers, and unknown for lists unless there is an
-    // anomaly.
+    // Maelstrom's verdict is then invalid for registers, and at best unknown for lists.
     result.add("empty-transaction-graph",
                std::string("no transaction depends on another one, so there is nothing to check.") +
                    (history.has_lists ? "" : " Maelstrom calls such a history invalid."),

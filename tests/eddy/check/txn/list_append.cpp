@@ -14,8 +14,7 @@ namespace {
 
 using List = std::vector<int>;  ///< elements, as versions
 
-/// Throws UncheckableHistory where Elle throws. `appended` collects the elements of all
-/// invocations.
+/// Throws UncheckableHistory where Elle throws. Collects the invoked elements in `appended`.
 MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, TxnHistory& history) {
   static const Json null;
   const Json& key = json[1];
@@ -25,9 +24,7 @@ MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, Tx
     if (op.type == OpType::invoke && !appended.insert(element).second)
       throw UncheckableHistory(
           "duplicate-appends",
-          Sentence("{} appended {} to key {}, which another append had already "
-                   "done: elements must be unique",
-                   client_of(op), value, key));
+          Sentence("{} appended {} to key {}, but it is not unique", client_of(op), value, key));
     return {.is_write = true, .version = element};
   }
   if (json[0] != "r")
@@ -216,8 +213,7 @@ class ListChecker {
     }
   }
 
-  /// `forgotten-element`: a list lacks what the process had read or appended in an earlier
-  /// transaction.
+  /// `forgotten-element`: a list lacks an element from an earlier transaction of the same process.
   void find_forgotten_elements(const Txn& txn) {
     auto& known = known_[txn.invocation->process];
     for (const MicroOp& read : txn.completed) {

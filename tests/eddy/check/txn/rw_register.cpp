@@ -134,8 +134,7 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
           Sentence("several transactions wrote {} to key {}, so it is unclear whose write was read",
                    txns.value_of(version), txns.key_of(version)));
   if (has_mixed_key_types(txns))
-    throw UncheckableHistory("mixed-key-types",
-                             "the keys of the history have different JSON types");
+    throw UncheckableHistory("mixed-key-types", "the keys have different JSON types");
 
   CheckResult result;
   for (const Txn& txn : txns.successful) find_internal(txns, txn, result);

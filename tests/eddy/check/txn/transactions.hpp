@@ -12,8 +12,7 @@
 
 namespace eddy {
 
-/// A version of a key: a register's value, or a list up to this element. Null is the initial
-/// version of every key.
+/// A version of a key: a register's value, or a list up to this element. Every key starts as null.
 struct TxnVersion {
   int key = 0;
   std::size_t value = 0;
