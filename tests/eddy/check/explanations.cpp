@@ -176,7 +176,6 @@ Strings format_explanation(const Explanation& explanation) {
 }
 
 std::string failure_summary(const Results& results) {
-  if (!results.error.empty()) return results.error.substr(0, results.error.find('\n'));
   if (results.explanations.empty()) return "";
   const Explanation& first = results.explanations.front();
   std::set<std::string> others;

@@ -16,15 +16,6 @@ bool is_refusal(const Op& op) {
   return op.type == OpType::fail && std::ranges::any_of(refusals, is_error);
 }
 
-Json explanation_json(const Explanation& explanation) {
-  Json json = to_json(explanation);
-  json.erase("strict-only");  // it is part of the explanation, whatever its severity
-  json["part"] = explanation.source;
-  json["circumstances"] = explanation.active_faults;
-  if (!explanation.cause.empty()) json["cause"] = explanation.cause;
-  return json;
-}
-
 /// Makes strict-only findings count like all others.
 void promote_strict_findings(CheckResult& result) {
   for (auto& [kind, findings] : result.findings)
@@ -113,7 +104,6 @@ void check_nodes_recover(const History& history, Time load_end, CheckResult& res
 Results combine_checks(const Checker& checker, const History& history, CheckResult workload,
                        ChecksByName other_checks, bool strict) {
   Results results;
-  results.stores_data = checker.stores_data();
   results.stats = operation_stats(checker, history);
   for (auto& [name, result] : other_checks) {
     if (strict) promote_strict_findings(result);
@@ -153,46 +143,6 @@ std::string Results::first_anomaly() const {
   for (const Explanation& explanation : explanations)
     if (explanation.source != causes_source) return explanation.kind;
   return "";
-}
-
-bool Results::fails_like(const Results& other) const {
-  return verdict == other.verdict && node_failure == other.node_failure &&
-         broken_invariant == other.broken_invariant && first_anomaly() == other.first_anomaly();
-}
-
-bool Results::is_inconclusive() const {
-  for (const Explanation& each : explanations)
-    if (each.source != causes_source && each.details.symptom != Symptom::too_little_data)
-      return false;
-  return is_explained_by_faults && !anomalies().empty();
-}
-
-Json to_json(const Results& results) {
-  Json json;
-  json["valid"] = to_json(results.verdict);
-  json["notes"] = results.notes;
-  if (!results.passed()) json["why"] = failure_summary(results);
-  for (const Explanation& each : results.explanations)
-    json["explanations"].push_back(explanation_json(each));
-  if (!results.error.empty()) {
-    json["error"] = results.error;
-    return json;
-  }
-  json["workload"] = to_json(results.workload);
-  for (const auto& [name, result] : results.other_checks) json[name] = to_json(result);
-  const OperationStats all = sum_of(results.stats);
-  json["stats"].update({{"count", all.count()},
-                        {"ok-count", all.ok},
-                        {"fail-count", all.fail},
-                        {"info-count", all.info}});
-  json["latencies"] = Json::object();
-  for (const auto& [f, stats] : results.stats)
-    if (stats.ok > 0)
-      json["latencies"][f] = {{"p50", stats.latency_ms(0.5)},
-                              {"p95", stats.latency_ms(0.95)},
-                              {"p99", stats.latency_ms(0.99)},
-                              {"max", stats.latency_ms(1)}};
-  return json;
 }
 
 }  // namespace eddy

@@ -55,62 +55,20 @@ inline constexpr char causes_source[] = "causes";  ///< may explain anomalies, b
 
 using ChecksByName = std::map<std::string, CheckResult>;
 
-/// How a node ended a test early. Shrinking preserves the kind.
-enum class FailureKind {
-  // It did not start.
-  broken_start,
-  init_unanswered,
-  no_init_ok,
-  setup_failed,
-  // It died.
-  exited,
-  killed,
-  closed_output,
-  broken_invariant,
-  // It violated the protocol.
-  empty_line,
-  no_newline,
-  not_a_message,
-  unknown_destination,
-  // It exceeded one of eddy's limits.
-  flood,
-  input_unread,
-  unreadable_file,
-  endless_computation,
-  endless_events,
-};
-
 /// The results of all checks of one history.
 struct Results {
   Verdict verdict = Verdict::valid;       ///< the worst verdict of any check
   CheckResult workload;                   ///< the result of the workload's checker
   ChecksByName other_checks;              ///< "availability", "quiescence", ...
   std::vector<Explanation> explanations;  ///< why the verdict is not valid
-  Strings notes;                          ///< sentences without a final period
   StatsByOperation stats;
-
-  bool stores_data = false;  ///< as in the workload's Checker
-  /// Whether faults account for the operations that never succeeded.
-  bool is_explained_by_faults = false;
-
-  std::string error;                        ///< why the test ended early, if it did
-  std::optional<FailureKind> node_failure;  ///< set if a node caused the error
-  std::string broken_invariant;             ///< for FailureKind::broken_invariant
 
   bool passed() const { return verdict == Verdict::valid; }
   /// Returns the kinds of the explanations, except for possible causes: "lost", "G1a".
   std::set<std::string> anomalies() const;
   /// Returns the kind of the first explanation that is not a possible cause, or "".
   std::string first_anomaly() const;
-  /// Whether this test has the same verdict and the same first anomaly as the other.
-  bool fails_like(const Results& other) const;
-  /// Whether faults left too little to check, and nothing else is wrong. Requires a fault during or
-  /// shortly before each failed operation. An explored trial's main phase counts as a fault.
-  bool is_inconclusive() const;
 };
-
-/// Returns the fields of results.json that follow from the history.
-Json to_json(const Results& results);
 
 /// Checks a history from any source. If `strict`, anomalies that Maelstrom overlooks also count.
 Results check_history(const Checker& checker, const History& history, const CheckOptions& options,

@@ -9,23 +9,12 @@
 #include "tests/eddy/check/edn.hpp"
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/report.hpp"
-#include "tests/eddy/report/store.hpp"
+#include "tests/eddy/report/results_file.hpp"
 #include "tests/eddy/report/summary.hpp"
 
 namespace eddy {
 namespace {
-
-/// Returns the consistency models of the test in the directory, or else Maelstrom's default.
-Strings models_of_test(const std::filesystem::path& directory) {
-  if (!std::filesystem::exists(directory / "results.json")) return maelstrom_models(directory);
-  try {
-    return read_results(directory).at("options").at("consistency-models");
-  } catch (const std::exception& error) {
-    throw UsageError(error.what());
-  }
-}
 
 /// Returns the path itself, or the history file in it if it is a directory.
 std::string find_history(const std::string& path) {
@@ -61,7 +50,7 @@ int check_command(const Arguments& args) {
   const std::string name = file == "-" ? "standard input" : file;
   try {
     if (!given.contains("consistency-models") && file != "-")
-      test.consistency_models = models_of_test(std::filesystem::path(file).parent_path());
+      test.consistency_models = read_models(std::filesystem::path(file).parent_path());
     const History history = read_file_or_input(file);
     require_workload(checker, history);
     const Results results = check_history(checker, history, {test.consistency_models}, test.strict);
@@ -73,7 +62,7 @@ int check_command(const Arguments& args) {
       json["valid"] = to_json(results.verdict);
       std::cout << dump_json(json, 2) << '\n';
     } else {
-      std::cout << format_summary(results) << "history     " << name << ", judged as "
+      std::cout << format_summary(Outcome{results}) << "history     " << name << ", judged as "
                 << checker.name << '\n';
     }
     return exit_status_of(results.verdict);

@@ -4,12 +4,12 @@
 
 #include <iostream>
 
-#include "tests/eddy/check/explanations.hpp"
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
+#include "tests/eddy/report/results_file.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/summary.hpp"
 #include "tests/eddy/report/timeline.hpp"
@@ -52,7 +52,7 @@ class SavedTrial {
     try {
       run_trial(test_, hooks, trial_);
     } catch (const std::exception& error) {
-      trial_.results = results_of_error(test_, error.what());
+      trial_.outcome = outcome_of_error(test_, error);
       progress.clear();
       save(log);
       if (!store_.has_failed())
@@ -60,14 +60,14 @@ class SavedTrial {
       throw;
     }
     progress.clear();
-    add_causes(log, trial_);
+    trial_.outcome = diagnose(trial_, log);
     save(log);
   }
 
   /// Saves the results of a trial whose process has died.
   void record_error(const std::string& error) {
-    trial_.results = results_of_error(test_, error);
-    write_results();
+    trial_.outcome = outcome_of_error(test_, std::runtime_error(error));
+    save_results();
   }
 
   /// Prints the results, shrinks a failure, and writes the report. Returns the exit status.
@@ -79,8 +79,8 @@ class SavedTrial {
     else
       show_details();
     // In an exploration, a schedule in which a node crashes counts like any other that fails.
-    const bool has_error = !trial_.results.error.empty() && !options_.driver;
-    return store_.has_failed() || has_error ? exit_failure : exit_status_of(trial_.results.verdict);
+    const bool has_error = !trial_.outcome.error.empty() && !options_.driver;
+    return store_.has_failed() || has_error ? exit_failure : exit_status_of(trial_.outcome.verdict);
   }
 
  private:
@@ -91,25 +91,16 @@ class SavedTrial {
   void save(const MessageLog& log) {
     write("history.jsonl", to_jsonl(trial_.history));
     write("messages.jsonl.gz", gzip(log.to_jsonl(trial_.began)));
-    write_results();
-    if (trial_.results.passed()) return;
+    save_results();
+    if (trial_.outcome.passed()) return;
     const Timeline timeline = build_timeline(trial_, log);
     write("timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
     excerpt_ = timeline.excerpt;
   }
 
-  void write_results() {
-    Json json = to_json(trial_.results);
-    json["options"] = to_json(test_);
-    json["again"] = options_.command;
-    if (options_.driver) json["schedule"] = options_.schedule;
-    json["build"] = build_text();
-    if (trial_.results.error.empty()) {
-      json["net"] = trial_.traffic.to_json();
-      json["rate"] = {{"target", test_.rate}, {"achieved", trial_.rate()}};
-      json["was-busy"] = trial_.was_busy();
-    }
-    write("results.json", dump_json(json, 2) + '\n');
+  void save_results() {
+    const Provenance provenance = {to_json(test_), options_.command, build_text(), options_.schedule};
+    store_.attempt([&] { write_results(directory_, trial_, provenance); });
   }
 
   /// Prints the excerpt of the timeline and the command, and writes report.html.
@@ -143,14 +134,14 @@ class SavedTrial {
     const bool was_interrupted = clear_interrupt();
     SavedTrial smallest(test, {}, store_, directory_ / "smallest");
     smallest.run();
-    if (!smallest.trial_.results.fails_like(trial_.results)) {
+    if (!smallest.trial_.outcome.fails_like(trial_.outcome)) {
       print_notes({"the failure did not recur: the program depends on something besides the seed"});
       std::filesystem::remove_all(smallest.directory_);
       return false;
     }
 
     std::cout << (was_interrupted ? "smallest    (shrinking was interrupted) " : "smallest    ")
-              << failure_summary(smallest.trial_.results) << '\n';
+              << smallest.trial_.outcome.reason() << '\n';
     if (test.targeted && !was_interrupted)
       std::cout << "faults      "
                 << (test.faults.empty() ? "none required"

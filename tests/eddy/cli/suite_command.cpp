@@ -15,7 +15,6 @@
 #include "tests/eddy/cli/suite_programs.hpp"
 #include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/os.hpp"
-#include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
@@ -163,15 +162,11 @@ void finish_part(SuitePart& part, const SuiteOptions& options, const fs::path& d
   const fs::path latest = store / (is_maelstrom ? "store/latest" : "latest");
   try {
     if (!fs::exists(latest)) throw std::runtime_error(trim(read_file(store / "output.txt")));
-    Json results = is_maelstrom ? read_maelstrom_run(latest).results : read_results(latest);
-    if (is_maelstrom) {
-      write_report(latest);
-      results["valid"] = results["maelstrom"]["valid"];
-    }
-    set_results(results, part);
+    if (is_maelstrom) write_report(latest);
+    set_results(parse_results(read_results(latest)), part);
     part.report = fs::relative(latest / "report.html", directory);
   } catch (const std::exception& error) {
-    set_results({{"error", true}, {"why", error.what()}}, part);
+    set_results({.has_error = true, .why = error.what()}, part);
   }
   if (is_rerun) part.why = "(rerun because the machine was busy) " + part.why;
   if (!options.json && (is_rerun || !part.may_rerun)) std::cout << format_row(part) << std::flush;

@@ -12,13 +12,38 @@
 #include <string_view>
 
 #include "glomers/message.hpp"
-#include "tests/eddy/check/results.hpp"
+#include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/latency.hpp"
 
 namespace eddy {
 
 using glomers::Message;
+
+/// How a node ended a test early. Shrinking preserves the kind.
+enum class FailureKind {
+  // It did not start.
+  broken_start,
+  init_unanswered,
+  no_init_ok,
+  setup_failed,
+  // It died.
+  exited,
+  killed,
+  closed_output,
+  broken_invariant,
+  // It violated the protocol.
+  empty_line,
+  no_newline,
+  not_a_message,
+  unknown_destination,
+  // It exceeded one of eddy's limits.
+  flood,
+  input_unread,
+  unreadable_file,
+  endless_computation,
+  endless_events,
+};
 
 /// A node exited, failed to start, or violated the protocol. what() is a message for the user.
 struct NodeFailure : std::runtime_error {

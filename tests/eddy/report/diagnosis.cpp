@@ -210,11 +210,11 @@ Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation&
 }
 
 /// If the nodes never communicated although the workload needs it, lists that as the first cause.
-void explain_no_traffic(const Strings& nodes, const Traffic& traffic, Results& results) {
-  std::vector<Explanation>& all = results.explanations;
-  if (!results.stores_data || nodes.size() == 1 || traffic.server_messages > 0) return;
+void explain_no_traffic(const Trial& trial, std::vector<Explanation>& all) {
+  const Strings& nodes = trial.test.nodes;
   if (all.empty() || all[0].source != workload_check) return;
-  if (all[0].kind == finding_kind::mismatched_reply) return;
+  if (!trial.test.spec->checker.stores_data() || nodes.size() == 1) return;
+  if (trial.traffic.server_messages > 0 || all[0].kind == finding_kind::mismatched_reply) return;
   const char* text =
       "nodes sent nothing to each other or to services, so each has only its own data.";
   all.insert(all.begin(), {{"alone", text, {}, nodes}, causes_source});
@@ -222,7 +222,7 @@ void explain_no_traffic(const Strings& nodes, const Traffic& traffic, Results& r
 
 /// Reports operations that timed out although no fault was active: as an explanation, or as a note
 /// if the test passed.
-void explain_timeouts(Trial& trial) {
+void explain_timeouts(const Trial& trial, Outcome& outcome) {
   if (trial.was_explored) return;  // a schedule loses and delays messages without a fault
   const std::vector<FaultSpan> faults = fault_spans(trial.history);
   std::map<std::string, std::size_t> totals;  // by operation type
@@ -251,50 +251,53 @@ void explain_timeouts(Trial& trial) {
   const std::string text =
       fmt::format("{} of {} `{}` operations timed out while no fault was active; see the log of {}",
                   timeouts.size(), totals[first.f], first.f, join(nodes, ", "));
-  if (trial.results.passed()) {
-    trial.results.notes.push_back(text);
+  if (outcome.passed()) {
+    outcome.notes.push_back(text);
     return;
   }
   // Frequent timeouts probably caused the other findings, so they are listed first.
-  std::vector<Explanation>& explanations = trial.results.explanations;
+  std::vector<Explanation>& explanations = outcome.explanations;
   const bool are_frequent = 10 * timeouts.size() >= totals[first.f];
   explanations.insert(are_frequent ? explanations.begin() : explanations.end(),
                       {{"unanswered", text + '.', {first.index}, {first.node}}, causes_source});
 }
 
 /// If a node died, appends the last message that it received to the error.
-void add_last_message(const MessageLog& log, Results& results) {
+void add_last_message(const MessageLog& log, Outcome& outcome) {
   using enum FailureKind;
   static const std::vector deaths = {exited, killed, closed_output, broken_invariant,
                                      endless_computation};
-  if (!results.node_failure || !contains(deaths, *results.node_failure)) return;
-  Explanation& failure = results.explanations.front();
+  if (!outcome.node_failure || !contains(deaths, *outcome.node_failure)) return;
+  Explanation& failure = outcome.explanations.front();
   const LoggedMessage* last = nullptr;
   for (const LoggedMessage& message : log.messages())
     if (message.dest == failure.nodes.front() && !message.received.empty() &&
         (!last || message.received.back() >= last->received.back()))
       last = &message;
   if (!last || last->src == init_client || log.unrecorded_count() > 0) return;
-  results.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
+  outcome.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                                abbreviate(last->body));
-  failure.text = results.error;
+  failure.text = outcome.error;
   failure.message = static_cast<std::size_t>(last - log.messages().data());
 }
 
 }  // namespace
 
-void add_causes(const MessageLog& log, Trial& trial) {
-  if (!trial.results.error.empty()) return add_last_message(log, trial.results);
-  std::vector<Explanation>& explanations = trial.results.explanations;
-  const Strings& all_nodes = trial.test.nodes;
-  explain_no_traffic(all_nodes, trial.traffic, trial.results);
-  explain_timeouts(trial);
+Outcome diagnose(const Trial& trial, const MessageLog& log) {
+  Outcome outcome = trial.outcome;
+  if (!outcome.error.empty()) {
+    add_last_message(log, outcome);
+    return outcome;
+  }
+  std::vector<Explanation>& explanations = outcome.explanations;
+  explain_no_traffic(trial, explanations);
+  explain_timeouts(trial, outcome);
 
   // The other causes need every message, and the log has none from a silenced node.
   const auto is_silenced = [](const Explanation& each) {
     return each.kind == finding_kind::silenced;
   };
-  if (!log.is_complete() || std::ranges::any_of(explanations, is_silenced)) return;
+  if (!log.is_complete() || std::ranges::any_of(explanations, is_silenced)) return outcome;
   for (Explanation& explanation : explanations) {
     const auto& [key, value, symptom] = explanation.details;
     Cause cause;
@@ -303,7 +306,7 @@ void add_causes(const MessageLog& log, Trial& trial) {
       cause = explain_stale_read(log, trial.began, read);
     } else if (symptom == Symptom::missing_value) {
       cause = explain_lost_value(log, trial, value, explanation.nodes);
-      if (cause.text.empty()) cause = explain_lost_value(log, trial, value, all_nodes);
+      if (cause.text.empty()) cause = explain_lost_value(log, trial, value, trial.test.nodes);
     } else if (symptom == Symptom::skipped_message) {
       const Cause context = explain_skip(log, trial, explanation);  // not necessarily the cause
       explanation.text += context.text;
@@ -313,6 +316,7 @@ void add_causes(const MessageLog& log, Trial& trial) {
     if (cause.message)
       explanation.message = static_cast<std::size_t>(cause.message - log.messages().data());
   }
+  return outcome;
 }
 
 }  // namespace eddy

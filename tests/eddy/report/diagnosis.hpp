@@ -7,9 +7,8 @@
 
 namespace eddy {
 
-/// Adds evidence from the messages to the trial's explanations, notes or error: why a value was
-/// lost, for example, or which message a node received last before it died. Never changes the
-/// verdict.
-void add_causes(const MessageLog& log, Trial& trial);
+/// Returns the trial's outcome with the causes that its messages show: why a value was lost, for
+/// example, or which message a node received last before it died. The status stays the same.
+Outcome diagnose(const Trial& trial, const MessageLog& log);
 
 }  // namespace eddy

@@ -69,14 +69,6 @@ std::string read_file(const fs::path& path) {
   return text;
 }
 
-Json read_results(const fs::path& directory) {
-  const fs::path file = directory / "results.json";
-  std::optional<Json> results = try_parse(read_file(file));
-  if (!results || !results->is_object())
-    throw std::runtime_error(file.string() + " is damaged: it is not a JSON object");
-  return std::move(*results);
-}
-
 void write_file(const fs::path& path, const std::string& text) {
   const fs::path unfinished = fmt::format("{}.unfinished-{}", path.string(), getpid());
   errno = 0;

@@ -4,8 +4,6 @@
 #include <functional>
 #include <string>
 
-#include "tests/eddy/check/json.hpp"
-
 // Reads and writes the files in which trials are saved.
 
 namespace eddy {
@@ -37,9 +35,6 @@ std::string read_file(const std::filesystem::path& path);
 inline std::string read_file_if_any(const std::filesystem::path& path) {
   return std::filesystem::exists(path) ? read_file(path) : "";
 }
-
-/// Reads the results.json of a test's directory.
-Json read_results(const std::filesystem::path& directory);
 
 /// Creates or replaces the file atomically.
 void write_file(const std::filesystem::path& path, const std::string& text);

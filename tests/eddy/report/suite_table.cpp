@@ -4,10 +4,7 @@
 
 #include <algorithm>
 #include <ctime>
-#include <map>
-#include <set>
 
-#include "tests/eddy/check/results.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 
@@ -20,22 +17,6 @@ const char* name_of(SuitePart::Status status) {
   return names[static_cast<int>(status)];
 }
 
-/// Returns the location of a metric in results.json, or an empty one if there is no such metric.
-Json::json_pointer path_of(const std::string& metric) {
-  static const std::map<std::string, std::string> paths = {
-      {"msgs/op", "/net/servers/msgs-per-op"},
-      {"bytes/op", "/net/servers/bytes-per-op"},
-      {"median-ms", "/workload/stable-latencies/0.5"},
-      {"max-ms", "/workload/stable-latencies/1"},
-      {"lag-s", "/workload/worst-realtime-lag/lag"}};
-  if (paths.contains(metric)) return Json::json_pointer(paths.at(metric));
-  for (const std::string quantile : {"p50", "p95", "p99", "max"})
-    if (const std::string end = "-" + quantile + "-ms"; metric.ends_with(end))
-      return Json::json_pointer("/latencies") / metric.substr(0, metric.size() - end.size()) /
-             quantile;
-  return Json::json_pointer();
-}
-
 std::string format_figure(std::optional<double> figure) {
   if (!figure) return "missing";
   return *figure < 100 ? fmt::format("{:.3g}", *figure) : fmt::format("{:.0f}", *figure);
@@ -46,15 +27,6 @@ std::string format_metric(const Metric& metric) {
   const std::string text = metric.name + ' ' + format_figure(metric.value);
   if (!metric.limit) return text;
   return text + (metric.meets_limit() ? " (< " : " (NOT < ") + format_figure(metric.limit) + ')';
-}
-
-/// Whether the test is invalid only because too few operations succeeded.
-bool only_unavailable(const Json& results) {
-  std::set<Json> parts;
-  for (const Json& each : results.value("explanations", Json::array()))
-    parts.insert(each.value("part", ""));
-  parts.erase(causes_source);
-  return parts == std::set<Json>{availability_check};
 }
 
 /// Returns a row in the format that table.html reads.
@@ -78,35 +50,28 @@ Json row_of(const SuitePart& part) {
 
 }  // namespace
 
-bool is_metric(const std::string& name) {
-  return !path_of(name).empty();
-}
-
-void set_results(const Json& results, SuitePart& part) {
+void set_results(const SavedResults& results, SuitePart& part) {
   using enum SuitePart::Status;
-  const Json verdict = results.value("valid", Json());
-  part.status = verdict == true ? valid : verdict == false ? invalid : unknown;
-  if (results.contains("error")) part.status = failed;
-  part.why = results.value("why", "");
-  part.notes = results.value("notes", Strings());
+  const Verdict verdict = results.verdict;
+  part.status = verdict == Verdict::valid ? valid : verdict == Verdict::invalid ? invalid : unknown;
+  if (results.has_error) part.status = failed;
+  part.why = results.why;
+  part.notes = results.notes;
 
   part.metrics = part.status == failed ? std::vector<Metric>() : part.limits;
   for (const std::string name : {"msgs/op", "bytes/op", "lag-s"})
-    if (results.contains(path_of(name)) &&
-        std::ranges::count(part.limits, name, &Metric::name) == 0)
+    if (results.metrics.contains(name) && std::ranges::count(part.limits, name, &Metric::name) == 0)
       part.metrics.push_back({name});
   bool exceeds_count = false;  // of messages or bytes, which a rerun would not change
   for (Metric& metric : part.metrics) {
-    const Json value = results.value(path_of(metric.name), Json());
-    if (value.is_number()) metric.value = value.get<double>();
+    if (results.metrics.contains(metric.name)) metric.value = results.metrics.at(metric.name);
     if (!metric.meets_limit() && part.status == valid) part.status = over_limit;
     exceeds_count |= !metric.meets_limit() && !metric.is_time();
   }
 
-  const bool was_busy = results.value("was-busy", false);
-  part.may_rerun =
-      was_busy && !exceeds_count && (part.status == over_limit || only_unavailable(results));
-  if (was_busy && part.status == over_limit) {
+  part.may_rerun = results.was_busy && !exceeds_count &&
+                   (part.status == over_limit || results.lacks_only_availability);
+  if (results.was_busy && part.status == over_limit) {
     part.status = unknown;
     part.why = "the machine was busy, so these metrics say nothing about the node";
   }

@@ -5,23 +5,20 @@
 #include <string>
 #include <vector>
 
-#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/report/results_file.hpp"
 
 // The table of a suite's results, for the terminal and as a page.
 
 namespace eddy {
 
 struct Metric {
-  /// `msgs/op`, `bytes/op`, `median-ms`, `max-ms`, `lag-s`, or a latency such as `send-p99-ms`.
-  std::string name;
+  std::string name;                  ///< see is_metric()
   std::optional<double> limit = {};  ///< exclusive
   std::optional<double> value = {};
 
   bool is_time() const { return !name.ends_with("/op"); }
   bool meets_limit() const { return !limit || (value && *value < *limit); }
 };
-
-bool is_metric(const std::string& name);
 
 /// A row of the table: one test of a suite, and its results.
 struct SuitePart {
@@ -43,8 +40,8 @@ struct SuitePart {
   bool may_rerun = false;  ///< on a busy machine, it missed only time limits or its availability
 };
 
-/// Fills in the part's results from its results.json.
-void set_results(const Json& results, SuitePart& part);
+/// Judges the part by its results and its limits.
+void set_results(const SavedResults& results, SuitePart& part);
 
 /// Returns the part's lines for the terminal.
 std::string format_row(const SuitePart& part);

@@ -12,6 +12,6 @@ namespace eddy {
 std::string format_summary(const Trial& trial);
 
 /// Returns the lines that `eddy check` prints for a history.
-std::string format_summary(const Results& results);
+std::string format_summary(const Outcome& outcome);
 
 }  // namespace eddy

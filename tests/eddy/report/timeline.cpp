@@ -125,7 +125,7 @@ Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Ki
 Timeline build_timeline(const Trial& trial, const MessageLog& log) {
   using enum TimelineEvent::Kind;
   std::set<std::size_t> named_messages;
-  for (const Explanation& explanation : trial.results.explanations)
+  for (const Explanation& explanation : trial.outcome.explanations)
     if (explanation.message) named_messages.insert(*explanation.message);
   std::vector<TimelineEvent> events;
   for (const auto& [id, repeats] : count_repeats(trial, log, named_messages)) {
@@ -151,7 +151,7 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
   std::ranges::stable_sort(events, {}, &TimelineEvent::time);
 
   // The event that killed a node may have come after the last operation.
-  const bool has_error = !trial.results.error.empty();
+  const bool has_error = !trial.outcome.error.empty();
   const Time end(has_error || trial.history.empty() ? INT64_MAX : trial.history.back().time_ns);
   Strings lines;
   std::vector<TimelineEvent::Kind> kinds;  // one per line

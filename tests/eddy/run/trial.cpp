@@ -133,7 +133,7 @@ void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& n
                               join(fault_names(idle), ", ")));
 }
 
-Results check_trial(const Trial& trial) {
+Outcome check_trial(const Trial& trial) {
   const Test& test = trial.test;
   const History& history = trial.history;
   const Checker& checker = test.spec->checker;
@@ -155,24 +155,46 @@ Results check_trial(const Trial& trial) {
         check_crash_tolerance(checker, guaranteed_history, *trial.first_final);
   add_extra_checks(trial, checks);
 
-  Results results =
-      combine_checks(checker, history, std::move(workload), std::move(checks), test.strict);
-  results.is_explained_by_faults = !results.passed() && faults_explain(trial, results);
-  results.notes = notes_on_trial(trial, results, passes_maelstrom);
-  return results;
+  Outcome outcome = {
+      combine_checks(checker, history, std::move(workload), std::move(checks), test.strict)};
+  outcome.is_explained_by_faults = !outcome.passed() && faults_explain(trial, outcome);
+  outcome.notes = notes_on_trial(trial, outcome, passes_maelstrom);
+  return outcome;
 }
 
-Results results_of_error(const Test& test, const std::string& error) {
-  Results results;
-  results.verdict = Verdict::invalid;
-  results.error = error;
-  results.notes = option_notes(test);
-  return results;
+Outcome outcome_of_error(const Test& test, const std::exception& error) {
+  Outcome outcome;
+  outcome.verdict = Verdict::invalid;
+  outcome.error = error.what();
+  outcome.notes = option_notes(test);
+  if (const auto* const failure = dynamic_cast<const NodeFailure*>(&error)) {
+    outcome.node_failure = failure->kind;
+    outcome.broken_invariant = failure->invariant;
+    outcome.explanations = {{{"node failure", outcome.error, {}, {failure->node}}, "error"}};
+  }
+  return outcome;
+}
+
+Outcome::Status Outcome::status() const {
+  if (passed()) return Status::passed;
+  for (const Explanation& each : explanations)
+    if (each.source != causes_source && each.details.symptom != Symptom::too_little_data)
+      return Status::failed;
+  return is_explained_by_faults && !anomalies().empty() ? Status::inconclusive : Status::failed;
+}
+
+std::string Outcome::reason() const {
+  return error.empty() ? failure_summary(*this) : error.substr(0, error.find('\n'));
+}
+
+bool Outcome::fails_like(const Outcome& other) const {
+  return verdict == other.verdict && node_failure == other.node_failure &&
+         broken_invariant == other.broken_invariant && first_anomaly() == other.first_anomaly();
 }
 
 std::set<std::int64_t> Trial::mentioned_ops() const {
   std::set<std::int64_t> indices;
-  for (const Explanation& each : results.explanations)
+  for (const Explanation& each : outcome.explanations)
     indices.insert(each.operations.begin(), each.operations.end());
   for (const auto& [invocation, completion] : completed_ops(history))
     if (indices.contains(invocation.index) || indices.contains(completion.index))

@@ -17,6 +17,27 @@ namespace eddy {
 /// The time between the end of the last fault and the final operations.
 inline constexpr Time recovery_time = 10s;
 
+/// How a trial ended: with the results of its checks, or with an error.
+struct Outcome : Results {
+  enum class Status { passed, inconclusive, failed };
+
+  Strings notes = {};  ///< sentences without a final period
+  /// Whether faults account for the operations that never succeeded.
+  bool is_explained_by_faults = false;
+  std::string error = {};                        ///< why the trial ended early, if it did
+  std::optional<FailureKind> node_failure = {};  ///< set if a node caused the error
+  std::string broken_invariant = {};             ///< for FailureKind::broken_invariant
+
+  /// A trial is inconclusive if faults left too little to check, and nothing else is wrong. That
+  /// requires a fault during or shortly before each operation of a type that never succeeded. An
+  /// explored trial's main phase counts as a fault.
+  Status status() const;
+  /// Returns one line that says why the trial did not pass.
+  std::string reason() const;
+  /// Whether the other trial has the same verdict and the same first anomaly or node failure.
+  bool fails_like(const Outcome& other) const;
+};
+
 struct Trial {
   Test test;
   History history;
@@ -37,7 +58,7 @@ struct Trial {
   Time main_phase{0};          ///< how long the load lasted
   Time lag{0};                 ///< EventLoop::lag() since the first operation
 
-  Results results;
+  Outcome outcome;
 
   /// Returns the number of invocations per second.
   double rate() const { return achieved_rate(history, main_phase); }
@@ -52,10 +73,10 @@ using FaultCounts = std::map<FaultId, std::uint64_t>;
 FaultCounts count_effective_faults(const Trial& trial);
 
 /// Checks a trial that ran to completion.
-Results check_trial(const Trial& trial);
+Outcome check_trial(const Trial& trial);
 
-/// Returns the results of a trial that was aborted by an error.
-Results results_of_error(const Test& test, const std::string& error);
+/// Returns the outcome of a trial that the error aborted. The error may be a NodeFailure.
+Outcome outcome_of_error(const Test& test, const std::exception& error);
 
 /// Adds a note about those of the test's faults that are not among the `effective` ones, if any.
 void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& notes);

@@ -8,7 +8,7 @@
 #include "tests/eddy/check/results.hpp"
 
 // Types shared by sweeps, fuzzing and exploration. A search runs many trials, and is invalid if one
-// of them fails. It is valid only if few were inconclusive (see Results::is_inconclusive()).
+// of them fails. It is valid only if few were inconclusive (see Outcome::status()).
 
 namespace eddy {
 

@@ -31,18 +31,19 @@ SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
   run_trial(test, hooks, trial);
 
   SeedResults seed;
-  if (trial.results.passed()) {
+  const Outcome::Status status = trial.outcome.status();
+  if (status == Outcome::Status::passed) {
     seed.passed = 1;
     seed.notes = trial.node_notes;
     seed.load_s = glomers::to_ms(trial.main_phase) / 1000;
     seed.operations = trial.traffic.operations;
     seed.faults = count_effective_faults(trial);
-    for (const auto& [kind, note] : strict_only_notes(trial.results))
+    for (const auto& [kind, note] : strict_only_notes(trial.outcome))
       seed.strict_only[kind] = prefix + note;
-  } else if (trial.results.is_inconclusive()) {
+  } else if (status == Outcome::Status::inconclusive) {
     seed.inconclusive = {test.seed};
   } else {
-    seed.failed[test.seed] = failure_summary(trial.results);
+    seed.failed[test.seed] = trial.outcome.reason();
   }
   return seed;
 }

@@ -187,14 +187,14 @@ const std::vector<Stranger>& bugs() {
   return all;
 }
 
-struct Outcome {
+struct StrangerRun {
   int status;
   std::string output;
 };
 
 /// The marker is an argument of the node, by which processes that outlive the test can be found.
-Outcome outcome_of(const Stranger& stranger, const std::string& options, const fs::path& directory,
-                   const std::string& marker) {
+StrangerRun outcome_of(const Stranger& stranger, const std::string& options,
+                       const fs::path& directory, const std::string& marker) {
   fs::create_directories(directory);
   const std::string command = "cd " + directory.string() + " && env -u PYTHONUNBUFFERED " + EDDY +
                               " test --seed 1 " + options + " --bin " + COMPATIBILITY_PROGRAMS +
@@ -217,15 +217,16 @@ bool ends(const std::string& marker) {
 }
 
 /// An interpreter may take longer to start on a busy machine than eddy or its clients wait.
-bool started_too_late(const Outcome& outcome) {
+bool started_too_late(const StrangerRun& outcome) {
   return contains(outcome.output, "did not reply to init within 10 s") ||
          contains(outcome.output, "operations succeeded: ");
 }
 
 /// Runs several at a time, as each of them mostly waits.
-std::vector<Outcome> run_all(std::size_t count, const std::function<Outcome(std::size_t)>& run) {
+std::vector<StrangerRun> run_all(std::size_t count,
+                                 const std::function<StrangerRun(std::size_t)>& run) {
   const std::size_t at_once = 8 * std::max(1U, std::thread::hardware_concurrency());
-  std::vector<Outcome> outcomes(count);
+  std::vector<StrangerRun> outcomes(count);
   std::atomic<std::size_t> next = 0;
   std::vector<std::future<void>> runners;
   for (std::size_t i = 0; i < at_once; ++i)
@@ -252,10 +253,10 @@ void check_all(const std::vector<Stranger>& all, const std::string& options, int
   const auto run = [&](std::size_t i) {
     return outcome_of(all[i], options, directory / std::to_string(i), marker(i));
   };
-  const std::vector<Outcome> outcomes = run_all(all.size(), run);
+  const std::vector<StrangerRun> outcomes = run_all(all.size(), run);
   for (std::size_t i = 0; i < all.size(); ++i) {
     const bool may_be_busy = outcomes[i].status != all[i].status && started_too_late(outcomes[i]);
-    const Outcome outcome = may_be_busy ? run(i) : outcomes[i];
+    const StrangerRun outcome = may_be_busy ? run(i) : outcomes[i];
     INFO(all[i].program << " " << all[i].test << "\n" << outcome.output);
     CHECK(outcome.status == all[i].status);
     for (const std::string& text : all[i].says)

@@ -7,8 +7,8 @@
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/report/diagnosis.hpp"
-#include "tests/eddy/report/maelstrom_run.hpp"
 #include "tests/eddy/report/report.hpp"
+#include "tests/eddy/report/results_file.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/suite_table.hpp"
 #include "tests/eddy/report/timeline.hpp"
@@ -58,15 +58,15 @@ std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faul
   trial.test.nodes = {"n0", "n1"};
   trial.history = history;
   for (const int value : {7, 8})
-    trial.results.explanations.push_back(
+    trial.outcome.explanations.push_back(
         {{"lost", "it is", {}, {"n1"}, {nullptr, value, Symptom::missing_value}}, ""});
   MessageLog log;
   log_message(log, {"c1", "n0", {{"type", "broadcast"}, {"message", 7}}}, 0s);
   for (int i = 0; i < attempts; ++i)
     log_message(log, {"n0", "n1", body}, i * 1s, faults.cut.empty());
-  add_causes(log, trial);
+  trial.outcome = diagnose(trial, log);
   std::vector<std::string> causes;
-  for (const Explanation& each : trial.results.explanations) causes.push_back(each.cause);
+  for (const Explanation& each : trial.outcome.explanations) causes.push_back(each.cause);
   return causes;
 }
 
@@ -75,7 +75,7 @@ using PartStatus = SuitePart::Status;
 SuitePart part_with(const Json& results, const std::vector<Metric>& limits = {}) {
   SuitePart part;
   part.limits = limits;
-  set_results(results, part);
+  set_results(parse_results(results), part);
   return part;
 }
 
@@ -183,10 +183,10 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
     Trial trial;
     trial.history = Script().read(1, value).history();
     trial.history.back().node = "n1";
-    trial.results.explanations.push_back(
+    trial.outcome.explanations.push_back(
         {{"final-read", "", {1}, {"n1"}, {nullptr, value, Symptom::low_sum}}, ""});
-    add_causes(log, trial);
-    return trial.results.explanations[0].cause;
+    trial.outcome = diagnose(trial, log);
+    return trial.outcome.explanations[0].cause;
   };
   CHECK(contains(cause_if_read(1),
                  "seq-kv gave n1 a stale read: 1 for key \"k\", whose value was 2"));
@@ -203,13 +203,13 @@ TEST_CASE("the messages tell where a skipped message was") {
                       .ok(0)
                       .history();
   for (Op& op : trial.history) op.node = "n" + std::to_string(op.process);
-  trial.results.explanations.push_back(
+  trial.outcome.explanations.push_back(
       {{"poll-skip", "", {2}, {"n1"}, {"3", 7, Symptom::skipped_message}}, ""});
   MessageLog log;
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-3"}, {"value", 7}}}, 5ms);
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-13"}, {"value", 7}}}, 6ms);
-  add_causes(log, trial);
-  const Explanation& skip = trial.results.explanations[0];
+  trial.outcome = diagnose(trial, log);
+  const Explanation& skip = trial.outcome.explanations[0];
   CHECK(contains(skip.text, "n0 received message 7 before the poll, and acknowledged it after"));
   CHECK(contains(skip.text, "arrived after the poll: n0 -> lin-kv"));
   CHECK(skip.message == 0U);
@@ -221,18 +221,18 @@ TEST_CASE("the failure of a node that died names the last message that it receiv
   log_message(log, {"c2", "n0", {{"type", "poll"}}}, 2s);
   log_message(log, {"n1", "n0", {{"type", "lost"}}}, 3s, false);
   Trial trial;
-  Results& results = trial.results;
+  Outcome& results = trial.outcome;
   results.error = "n0 exited";
   results.node_failure = FailureKind::exited;
   results.explanations.push_back({{"node failure", "", {}, {"n0"}}, "error"});
-  add_causes(log, trial);
+  trial.outcome = diagnose(trial, log);
   CHECK(contains(results.error, R"(received, from c2: {"type":"poll"})"));
 }
 
 TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a named operation") {
   Trial trial;
   trial.history = Script().at_ms(500).invoke(0, "write").at_ms(520).ok(0).history();
-  trial.results.explanations.push_back({{"wrong", "", {1}, {}}, ""});
+  trial.outcome.explanations.push_back({{"wrong", "", {1}, {}}, ""});
   MessageLog log;
   for (int i = 0; i < 500; ++i)
     log_message(log, {"n0", "n1", {{"type", "append"}, {"round", i}, {"term", 1 + i / 400}}},
@@ -253,15 +253,15 @@ TEST_CASE("timeouts that no fault explains are listed first") {
     const MessageLog log;
     Trial trial;
     trial.was_explored = was_explored;
-    trial.results.verdict = Verdict::invalid;
-    trial.results.explanations.push_back(
+    trial.outcome.verdict = Verdict::invalid;
+    trial.outcome.explanations.push_back(
         {{"lost", "", {}, {}, {nullptr, 7, Symptom::missing_value}}, ""});
     trial.history = script.history();
     for (Op& op : trial.history)
       if (op.process != nemesis_process) op.node = "n0";
     trial.history.back().error = "net-timeout";
-    add_causes(log, trial);
-    return trial.results.explanations[0].text;
+    trial.outcome = diagnose(trial, log);
+    return trial.outcome.explanations[0].text;
   };
   const Script timeout = Script().at_ms(5).invoke(0, "read").at_ms(5000).info(0);
   CHECK(first_explanation(timeout) ==
@@ -315,14 +315,14 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
   directory.add("results.edn",
                 "{:net {:servers {:msgs-per-op 1.5}, :valid? true}, :workload {:valid? :unknown}, "
                 ":valid? false}");
-  REQUIRE(is_maelstrom_run(directory.path));
-  const RecordedTrial run = read_maelstrom_run(directory.path);
-  CHECK(run.results["valid"] == true);
-  CHECK(run.results["options"]["workload"] == "broadcast");
-  CHECK(run.results["options"]["node-count"] == 1);
-  CHECK(run.results["options"]["concurrency"] == 2);
-  CHECK(run.results["net"]["servers"]["msgs-per-op"] == 1.5);
-  CHECK(run.results["maelstrom"]["valid"] == false);
+  const Json results = read_results(directory.path);
+  CHECK(results["valid"] == true);
+  CHECK(results["options"]["workload"] == "broadcast");
+  CHECK(results["options"]["node-count"] == 1);
+  CHECK(results["options"]["concurrency"] == 2);
+  CHECK(results["net"]["servers"]["msgs-per-op"] == 1.5);
+  CHECK(results["maelstrom"]["valid"] == false);
+  CHECK(parse_results(results).verdict == Verdict::invalid);
   CHECK(fs::exists(write_report(directory.path)));
 }
 
@@ -330,7 +330,7 @@ TEST_CASE("a test of the real Maelstrom may have an empty history") {
   const RunDirectory directory;
   directory.add("history.edn", "");
   directory.add("jepsen.log", "{:workload :echo}");
-  CHECK(read_maelstrom_run(directory.path).results["options"]["workload"] == "echo");
+  CHECK(read_results(directory.path)["options"]["workload"] == "echo");
 }
 
 TEST_CASE("text from a node cannot add tags to a table's page") {

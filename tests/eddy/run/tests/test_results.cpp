@@ -33,7 +33,7 @@ struct Recorded : Trial {
     traffic.server_messages = 1;
   }
 
-  Results check() {
+  Outcome check() {
     test = resolve(options);
     return check_trial(*this);
   }
@@ -74,7 +74,7 @@ TEST_CASE("an explanation has the operations, and the faults of their nodes") {
 TEST_CASE("similar findings are explained once, with their count") {
   Script script;
   for (int value = 0; value < 20; ++value) script = broadcast(script, 1000 + 10 * value, 1, value);
-  const Results results = Recorded("broadcast", read_nothing(script)).check();
+  const Outcome results = Recorded("broadcast", read_nothing(script)).check();
   REQUIRE(results.explanations.size() == 1);
   CHECK(results.explanations[0].count == 20);
   const std::string text = format_summary(results);
@@ -85,7 +85,7 @@ TEST_CASE("similar findings are explained once, with their count") {
 TEST_CASE("the summary of a valid test has the verdict and the metrics") {
   Recorded test("broadcast", broadcast({}, 100, 1, 7).at_ms(900).read(0, {7}));
   test.options.rate = 2;
-  const Results results = test.check();
+  const Outcome results = test.check();
   CHECK(results.passed());
   CHECK(format_summary(results).starts_with("verdict     valid\noperations  2 (ok 2"));
 }
@@ -109,7 +109,7 @@ TEST_CASE("a reply to another request comes first in the explanations") {
     Recorded test("txn-rw-register", script);
     test.options.consistency_models = {model};
     test.options.strict = true;
-    const Results results = test.check();
+    const Outcome results = test.check();
     CHECK(results.verdict == Verdict::invalid);
     CHECK(results.explanations[0].kind == "mismatched-reply");
   }
@@ -118,7 +118,7 @@ TEST_CASE("a reply to another request comes first in the explanations") {
 TEST_CASE("what silenced a node comes before what was lost") {
   Recorded test("broadcast", read_nothing(broadcast({}, 1000, 1, 7)));
   test.violations.silenced.push_back({"n1", 1500ms, "replied to c9 too late."});
-  const Results results = test.check();
+  const Outcome results = test.check();
   CHECK(results.explanations[0].kind == "silenced");
   CHECK(results.explanations[1].kind == "lost");
   CHECK(contains(failure_summary(results), "n1 replied to c9 too late."));
@@ -219,7 +219,7 @@ TEST_CASE("a user's workload may have a request that is always refused") {
   };
   const char* const content_checker = "/usr/bin/true";
   const Script read = Script().read(0, Json::array());
-  const Results refused = results(content_checker, read, "precondition-failed");
+  const Outcome refused = results(content_checker, read, "precondition-failed");
   CHECK(refused.passed());
   CHECK(contains(refused.notes.at(0), "no `overdraw` succeeded"));
   CHECK(!results(content_checker, read, "not-supported").passed());
@@ -256,9 +256,9 @@ TEST_CASE("a test is inconclusive only if faults explain the operations that fai
     script.at_ms(read_at_ms).invoke(0, "read").fail(0);
     Recorded test("broadcast", broadcast(script, 30'000, 1, 7));
     test.traffic.server_messages = messages;
-    const Results results = test.check();
+    const Outcome results = test.check();
     CHECK(results.anomalies().contains("stats"));
-    return results.is_inconclusive();
+    return results.status() == Outcome::Status::inconclusive;
   };
   const auto partition = [](const Json& cut) {
     return Script().fault("start-partition", cut).at_ms(1000).fault("stop-partition");
@@ -281,9 +281,9 @@ TEST_CASE("empty polls of a key are inconclusive only if no send to it was ackno
                                   : R"([["poll", {"2": []}]])"));
     return Recorded("kafka", script).check();
   };
-  CHECK(results_after("1").is_inconclusive());
+  CHECK(results_after("1").status() == Outcome::Status::inconclusive);
   CHECK(results_after("2").anomalies().contains("never-polled"));
-  CHECK_FALSE(results_after("2").is_inconclusive());
+  CHECK_FALSE(results_after("2").status() == Outcome::Status::inconclusive);
 }
 
 TEST_CASE("a test without operations is valid, as in Maelstrom, but not a strict one") {

@@ -45,7 +45,7 @@ TestOptions solution_test(const std::string& workload, const std::string& fault,
 void check_passes(TestOptions options, std::uint64_t seed_count = seeds) {
   options.strict = true;
   for (options.seed = 1; options.seed <= seed_count; ++options.seed) {
-    const Results results = run_trial(options).results;
+    const Outcome results = run_trial(options).outcome;
     INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.passed());
   }
@@ -69,10 +69,10 @@ std::set<std::string> anomalies_after_kills(const std::string& workload,
   options.faults = {FaultId::kill, FaultId::reorder, FaultId::loss, FaultId::partition};
   std::set<std::string> anomalies;
   for (options.seed = 1; options.seed <= 60; ++options.seed) {
-    const Results results = run_trial(options).results;
+    const Outcome results = run_trial(options).outcome;
     INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.anomalies().count("convergence") == 0);
-    if (!results.is_inconclusive()) anomalies.merge(results.anomalies());
+    if (results.status() != Outcome::Status::inconclusive) anomalies.merge(results.anomalies());
   }
   return anomalies;
 }
@@ -136,7 +136,7 @@ TestOptions efficient_broadcast(double lateness_ms, const Arguments& arguments) 
 void check_efficiency(const TestOptions& options, double median_ms, double max_ms,
                       double messages_per_op) {
   const Trial trial = run_trial(options);
-  const Results& results = trial.results;
+  const Outcome& results = trial.outcome;
   INFO(command_line(options));
   REQUIRE(results.passed());
   const Json& latencies = results.workload.metrics["stable-latencies"];

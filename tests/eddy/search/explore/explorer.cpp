@@ -12,7 +12,8 @@ namespace eddy {
 
 // The pool's processes send their results as JSON.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ChoicePoint, number, state, offered)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredTrial, end, anomalies, notes, events, choice_points)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredTrial, status, is_pruned, anomalies, notes, events,
+                                   choice_points)
 
 namespace {
 
@@ -31,12 +32,12 @@ bool expand(const Schedule& schedule, const ExploredTrial& trial, StateHashes& k
     for (const Deviation deviation : point.offered)
       next->emplace_back(schedule).push_back({point.number, deviation});
   }
-  return trial.end != ExploredTrial::End::pruned;
+  return !trial.is_pruned;
 }
 
 /// Runs one level after another, and records them in `found`. Throws Interrupted.
 void run_levels(const ExploredTest& test, const ExploreOptions& options, Exploration& found) {
-  using enum ExploredTrial::End;
+  using enum Outcome::Status;
   StateHashes known;
   std::vector<Schedule> next = {{}};
   while (!next.empty()) {
@@ -52,18 +53,17 @@ void run_levels(const ExploredTest& test, const ExploreOptions& options, Explora
         const Schedule& schedule = schedules[level.run++];
         const ExploredTrial trial =
             error.empty() ? value.get<ExploredTrial>() : ExploredTrial{{}, failed, error};
-        ++found.schedules;
         found.events += trial.events;
         found.notes.insert(found.notes.end(), trial.notes.begin(), trial.notes.end());
-        if (trial.end == failed) {
+        if (trial.status == failed) {
           found.failure = {test, schedule, trial.anomalies};
           return;
         }
-        level.inconclusive += trial.end == inconclusive;
-        found.inconclusive += trial.end == inconclusive;
+        level.inconclusive += trial.status == inconclusive;
         level.pruned += !expand(schedule, trial, known, is_last ? nullptr : &next);
       }
-      options.on_progress(to_string(level));
+      options.on_progress(fmt::format("deviations {}: {} of {} schedules run", level.deviations,
+                                      level.run, level.total));
       if (found.events > options.max_events) return;
     }
   }
@@ -73,27 +73,25 @@ void run_levels(const ExploredTest& test, const ExploreOptions& options, Explora
 
 ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
                            const StateHashes* known) {
-  using enum ExploredTrial::End;
   ExploredTrial explored;
   try {
     Trial trial;
     run_trial(test, {.driver = make_driver(test, schedule, explored, known)}, trial);
-    const Results& results = trial.results;
     if (schedule.empty()) explored.notes = trial.node_notes;
-    explored.end = results.passed() ? passed : results.is_inconclusive() ? inconclusive : failed;
-    explored.anomalies = join(results.anomalies(), ", ");
-    if (explored.end != failed && explored.deviations.size() < schedule.size())
+    explored.status = trial.outcome.status();
+    explored.anomalies = join(trial.outcome.anomalies(), ", ");
+    if (explored.status != Outcome::Status::failed && explored.deviations.size() < schedule.size())
       throw UsageError("--schedule: the test has fewer choice points than " + to_string(schedule));
   } catch (const Pruned&) {
-    explored.end = pruned;
+    explored.is_pruned = true;
   }
   return explored;
 }
 
-std::string to_string(const Level& level) {
-  return fmt::format(
-      "deviations {}  {} of {} schedules run; {} ended in a known state, {} were inconclusive",
-      level.deviations, level.run, level.total, level.pruned, level.inconclusive);
+std::uint64_t Exploration::sum(std::uint64_t Level::*count) const {
+  std::uint64_t total = 0;
+  for (const Level& level : levels) total += level.*count;
+  return total;
 }
 
 Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
@@ -104,8 +102,8 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
   } catch (const Interrupted&) {
     found.interrupted = true;
   }
-  const std::uint64_t passed = found.schedules - found.inconclusive;
-  const bool is_enough = is_conclusive(SearchKind::exploration, passed, found.inconclusive);
+  const std::uint64_t run = found.sum(&Level::run), inconclusive = found.sum(&Level::inconclusive);
+  const bool is_enough = is_conclusive(SearchKind::exploration, run - inconclusive, inconclusive);
   if (!is_enough || found.levels[0].inconclusive > 0) found.verdict = Verdict::unknown;
   if (found.failure) found.verdict = Verdict::invalid;
   return found;

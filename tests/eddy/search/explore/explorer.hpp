@@ -14,11 +14,10 @@ namespace eddy {
 
 /// The trial of one schedule, up to its end or to a known state.
 struct ExploredTrial : DriverLog {
-  enum class End : std::uint8_t { passed, inconclusive, failed, pruned };
-
-  End end = End::failed;
+  Outcome::Status status = Outcome::Status::passed;
   std::string anomalies;  ///< if it failed
-  Strings notes = {};     ///< about its nodes, for the regular schedule only
+  bool is_pruned = false;
+  Strings notes = {};  ///< about its nodes, for the regular schedule only
 };
 
 /// Runs the schedule. Throws UsageError if the trial has no such choice point or deviation.
@@ -41,8 +40,6 @@ struct Level {
   std::uint64_t inconclusive = 0;
 };
 
-std::string to_string(const Level& level);
-
 struct FailingSchedule {
   ExploredTest test;
   Schedule schedule;
@@ -53,10 +50,10 @@ struct FailingSchedule {
 struct Exploration : Conclusion {
   std::vector<Level> levels;
   std::optional<FailingSchedule> failure;  ///< the first with the fewest deviations
-  // Totals over all levels.
-  std::uint64_t schedules = 0;
-  std::uint64_t inconclusive = 0;
   std::uint64_t events = 0;
+
+  /// Adds up a count of all levels, such as &Level::run.
+  std::uint64_t sum(std::uint64_t Level::*count) const;
 };
 
 /// Runs all schedules without deviations, then with one, and so on, until one fails. Of those that

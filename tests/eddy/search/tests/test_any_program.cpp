@@ -182,7 +182,7 @@ TEST_CASE("a Go node that busy-waits passes, with a note", "[.slow]") {
   TestOptions options = test_of("echo", directory.path / "node");
   options.rate = 5;
   options.availability = 1;
-  const Results results = run_trial(options).results;
+  const Outcome results = run_trial(options).outcome;
   CHECK(results.passed());
   CHECK(results.notes.at(0).starts_with("n0 busy-waited"));
 }

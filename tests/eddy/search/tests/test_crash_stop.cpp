@@ -32,7 +32,7 @@ TestOptions crash_stop_test(const std::string& workload,
 /// Sets the first seed with which the test loses something. Returns whether there is one.
 bool find_loss(TestOptions& options) {
   for (options.seed = 1; options.seed <= 40; ++options.seed)
-    if (run_trial(options).results.anomalies().contains("lost")) return true;
+    if (run_trial(options).outcome.anomalies().contains("lost")) return true;
   return false;
 }
 
@@ -47,8 +47,8 @@ TEST_CASE("a minority crashes for good, and its clients move to the survivors") 
     std::set<std::size_t> counts;
     for (options.seed = 1; options.seed <= 8; ++options.seed) {
       const Trial trial = run_trial(options);
-      INFO(command_line(options) << "\n" << format_summary(trial.results));
-      CHECK((trial.results.passed() || trial.results.is_inconclusive()));
+      INFO(command_line(options) << "\n" << format_summary(trial.outcome));
+      CHECK((trial.outcome.passed() || trial.outcome.status() == Outcome::Status::inconclusive));
       std::set<std::string> crashed;
       for (const Op& op : trial.history) {
         if (op.f == "crash-stop") crashed.insert(op.value.at(0).get<std::string>());
@@ -68,7 +68,7 @@ TEST_CASE("nodes that keep their data in memory pass as declared, but are not du
     options.node_count = 2;
     REQUIRE(find_loss(options));
     options.crash_tolerance.reset();
-    const Results results = run_trial(options).results;
+    const Outcome results = run_trial(options).outcome;
     INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.passed());
     CHECK(results.other_checks.contains("crash-tolerance"));
@@ -88,12 +88,12 @@ TEST_CASE("survivors may probe a crashed node, but must not chatter") {
   TestOptions options = crash_stop_test("echo");
   options.bin = EDDY_BROKEN_NODE;
   options.node_arguments = {"--bug", "probes"};
-  CHECK(run_trial(options).results.passed());
+  CHECK(run_trial(options).outcome.passed());
   options.node_arguments = {"--bug", "chatter"};
-  CHECK(run_trial(options).results.anomalies().contains("quiescence"));
+  CHECK(run_trial(options).outcome.anomalies().contains("quiescence"));
   options.node_arguments = {"--bug", "probes"};
   options.faults = {};
-  CHECK(run_trial(options).results.anomalies().contains("quiescence"));
+  CHECK(run_trial(options).outcome.anomalies().contains("quiescence"));
 }
 
 TEST_CASE("a program that declares nothing is tested as durable, also as a real process") {
@@ -103,6 +103,6 @@ TEST_CASE("a program that declares nothing is tested as durable, also as a real 
   options.time_limit_s = 0.3;
   CHECK(resolve(options).tolerance == glomers::CrashTolerance::durable);
   const Trial trial = run_trial(options);
-  CHECK(trial.results.workload.verdict() == Verdict::valid);
+  CHECK(trial.outcome.workload.verdict() == Verdict::valid);
   CHECK_FALSE(fault_spans(trial.history).at(0).has_ended());
 }

@@ -47,8 +47,8 @@ Shrunk shrunk(const TestOptions& options) {
   result.test = shrink(before, [](const std::string&) {});
   result.trial = run_trial(result.test);
   result.operations = executed_operations(result.trial).size();
-  INFO(format_summary(result.trial.results));
-  CHECK(result.trial.results.fails_like(before.results));
+  INFO(format_summary(result.trial.outcome));
+  CHECK(result.trial.outcome.fails_like(before.outcome));
   return result;
 }
 
@@ -111,7 +111,7 @@ TEST_CASE("shrinking keeps what the workload and each anomaly need") {
   echo.faults = {FaultId::slow, FaultId::kill};
   echo.seed = 1;
   const Shrunk smallest = shrunk(echo);
-  CHECK(smallest.trial.results.anomalies() == std::set<std::string>{"availability"});
+  CHECK(smallest.trial.outcome.anomalies() == std::set<std::string>{"availability"});
   CHECK(smallest.test.faults == Faults{FaultId::kill});
 }
 
@@ -121,7 +121,7 @@ TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too")
   options.node_count = 5;
   CHECK(shrunk(options).test.node_count == 1);
   const Shrunk failed = shrunk(failing("echo", "unknown-destination"));
-  CHECK(contains(format_summary(failed.trial.results), "unknown `dest`, 'n99'"));
+  CHECK(contains(format_summary(failed.trial.outcome), "unknown `dest`, 'n99'"));
   CHECK(failed.operations == 1);
 }
 
@@ -131,7 +131,7 @@ TEST_CASE("shrinking stops when it has done the allowed work") {
   const auto count = [&](const std::string& line) { trials.insert(line); };
   const TestOptions smallest = shrink(run_trial(options), count, 5000);
   CHECK((!trials.empty() && trials.size() <= 5));
-  CHECK(run_trial(smallest).results.verdict == Verdict::invalid);
+  CHECK(run_trial(smallest).outcome.verdict == Verdict::invalid);
 }
 
 TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
@@ -145,7 +145,7 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   const TestOptions smallest =
       shrink(run_trial(options), [&](const std::string& line) { trials.insert(line); });
   CHECK(smallest.operations->size() == 1);
-  CHECK(run_trial(smallest).results.explanations.at(0).kind == "lost");
+  CHECK(run_trial(smallest).outcome.explanations.at(0).kind == "lost");
   CHECK(trials.size() <= 20);
 }
 

@@ -47,7 +47,7 @@ TEST_CASE("a node without bugs passes every workload") {
     TestOptions options = broken(workload, "none");
     options.consistency_models = {"serializable"};
     options.strict = true;
-    const Results results = run_trial(options).results;
+    const Outcome results = run_trial(options).outcome;
     INFO(workload << ": " << format_summary(results));
     CHECK(results.passed());
     CHECK(sum_of(results.stats).count() > 400);
@@ -67,7 +67,7 @@ TEST_CASE("each bug is found and named") {
         Bug{"lin-kv", "stale-value", "not-linearizable"},
         Bug{"txn-list-append", "lost-append", "G-single-item"},
         Bug{"g-set", "dropped-value", "lost"}, Bug{"pn-counter", "lost-update", "final-read"}}) {
-    const Results results = run_trial(broken(workload, bug)).results;
+    const Outcome results = run_trial(broken(workload, bug)).outcome;
     INFO(workload << ", " << bug << ": " << format_summary(results));
     CHECK(results.anomalies().count(anomaly) == 1);
   }
@@ -80,9 +80,9 @@ TEST_CASE("some bugs are found by strict tests only") {
                                                Bug{"echo", "late-reply", "silenced"}}) {
     TestOptions options = broken(workload, bug);
     options.time_limit_s = 10;
-    CHECK(run_trial(options).results.passed());
+    CHECK(run_trial(options).outcome.passed());
     options.strict = true;
-    const Results results = run_trial(options).results;
+    const Outcome results = run_trial(options).outcome;
     INFO(workload << ", " << bug << ": " << format_summary(results));
     CHECK(results.anomalies().count(anomaly) == 1);
   }
@@ -124,8 +124,8 @@ TEST_CASE("each fault but crash-stop ends before the test does") {
     options.nemesis_interval_s = 1;
     options.faults = {id};
     const Trial trial = run_trial(options);
-    INFO(fault << ": " << format_summary(trial.results));
-    CHECK(trial.results.passed());
+    INFO(fault << ": " << format_summary(trial.outcome));
+    CHECK(trial.outcome.passed());
     std::string last_fault;
     for (const Op& op : trial.history)
       if (op.process == nemesis_process) last_fault = op.f;
@@ -188,17 +188,17 @@ TEST_CASE("nodes do not see the static variables of other nodes, starts or seeds
   options.node_arguments.clear();
   options.rate = 10;
   const std::string first = history_text(options);
-  CHECK(run_trial(options).results.passed());
+  CHECK(run_trial(options).outcome.passed());
   CHECK(history_text(options) == first);
 
   options.node_count = 2;
-  CHECK(run_trial(options).results.anomalies().contains("lost"));
+  CHECK(run_trial(options).outcome.anomalies().contains("lost"));
 
   options.node_count = 1;
   options.concurrency = "100";
   options.faults = {FaultId::kill};
   options.nemesis_interval_s = 0.5;
-  CHECK(run_trial(options).results.anomalies().contains("lost"));
+  CHECK(run_trial(options).outcome.anomalies().contains("lost"));
 }
 
 TEST_CASE("a module whose state belongs to the process runs as processes, and a note says why") {
@@ -214,7 +214,7 @@ TEST_CASE("nodes that differ in the end are a failure") {
     TestOptions options = broken(workload, "none");
     options.consistency_models = {"read-uncommitted"};
     options.node_count = 2;  // these know nothing of each other
-    const Results results = run_trial(options).results;
+    const Outcome results = run_trial(options).outcome;
     INFO(workload << ": " << format_summary(results));
     CHECK(results.anomalies().count("convergence") == 1);
   }
