@@ -175,17 +175,6 @@ Strings format_explanation(const Explanation& explanation) {
   return lines;
 }
 
-std::string failure_summary(const Results& results) {
-  if (results.explanations.empty()) return "";
-  const Explanation& first = results.explanations.front();
-  std::set<std::string> others;
-  for (const Explanation& each : results.explanations)
-    if (each.kind != first.kind) others.insert(each.kind);
-  const std::string text = format_explanation(first).front();
-  if (others.empty()) return text;
-  return fmt::format("{} Also: {}.", text, join(others, ", "));
-}
-
 std::map<std::string, std::string> strict_only_notes(const Results& results) {
   std::map<std::string, std::string> notes;
   const auto add = [&](const CheckResult& result) {

@@ -14,9 +14,6 @@ std::vector<Explanation> explain(const History& history, const Results& results)
 /// "2 crash, 1 net-timeout. The first was the read of c1 of n0: \"no handler for read\"."
 Sentence summarize_errors(const History& history, const std::string& f);
 
-/// Returns one line: the first explanation, and the kinds of the others.
-std::string failure_summary(const Results& results);
-
 /// Formats an explanation for the terminal: its cause, text, evidence and active faults.
 Strings format_explanation(const Explanation& explanation);
 

@@ -192,8 +192,9 @@ CheckResult check_set_full(const History& history, const std::string& add) {
   if (!stable.empty()) {
     const Json ms = latency_quantiles(stable);
     result.metrics["stable-latencies"] = ms;
-    result.summary = fmt::format("stable      median {}, max {} ms; {} lost, {} stale\n",
-                                 ms["0.5"].dump(), ms["1"].dump(), lost.size(), stale.size());
+    result.summaries["stable"] =
+        fmt::format("median {}, max {} ms; {} lost, {} stale", ms["0.5"].dump(), ms["1"].dump(),
+                    lost.size(), stale.size());
   }
   if (!lost.empty()) result.metrics["lost-latencies"] = latency_quantiles(lost);
   if (lost.empty() && stable.empty())

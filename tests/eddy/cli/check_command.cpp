@@ -11,7 +11,7 @@
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/results_file.hpp"
-#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/report/terminal.hpp"
 
 namespace eddy {
 namespace {
@@ -62,8 +62,8 @@ int check_command(const Arguments& args) {
       json["valid"] = to_json(results.verdict);
       std::cout << dump_json(json, 2) << '\n';
     } else {
-      std::cout << format_summary(Outcome{results}) << "history     " << name << ", judged as "
-                << checker.name << '\n';
+      std::cout << format_summary(Outcome{results})
+                << labeled("history", name + ", judged as " + checker.name);
     }
     return exit_status_of(results.verdict);
   } catch (const HistoryError& error) {

@@ -8,7 +8,7 @@
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cli/saved_trial.hpp"
 #include "tests/eddy/cluster/os.hpp"
-#include "tests/eddy/report/progress_line.hpp"
+#include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
@@ -33,40 +33,17 @@ std::string schedule_command(const ExploredTest& test, const Schedule& schedule)
                                   shell_quote(to_string(test, test.script)), to_string(schedule)));
 }
 
-/// "1 schedule", "2 schedules"
-std::string pluralize(std::uint64_t number, const std::string& noun) {
-  return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
-}
-
-/// Formats the verdict of an exploration.
-std::string format_conclusion(const Exploration& found) {
-  const std::string all = pluralize(found.schedules, "schedule");
-  if (const auto& failure = found.failure)
-    return fmt::format("fails       a schedule with {}, after {}: {}\nagain       {}",
-                       pluralize(failure->schedule.size(), "deviation"), all, failure->anomalies,
-                       schedule_command(failure->test, failure->schedule));
-  if (found.interrupted) return "interrupted after " + all + "; none failed";
-  if (found.levels[0].inconclusive > 0)
-    return "unknown     some type of operation never succeeded, even in the regular schedule";
-  if (found.verdict == Verdict::unknown)
-    return fmt::format("unknown     {} of {} were inconclusive", found.inconclusive, all);
-  if (found.inconclusive == 0) return "passes      all " + all;
-  return fmt::format("passes      {} of {}; the others were inconclusive",
-                     found.schedules - found.inconclusive, all);
-}
-
 /// Prints the deviations of a schedule, then saves and shows its trial. Returns the exit status.
 int show_schedule(const ExploredTest& test, const Schedule& schedule, const std::string& store) {
   // A separate process, because a node may crash or never return from a handler.
   const JobResult job = run_job([&] { return run_schedule(test, schedule).deviations; });
-  std::cout << "schedule    " << to_string(schedule) << '\n';
+  std::cout << labeled("schedule", to_string(schedule));
   for (const std::string sentence : job.value) std::cout << "  - " << sentence << '\n';
   DriverLog log;
   return run_and_show(test, {.store = store,
                              .no_shrink = true,
-                             .command = schedule_command(test, schedule),
                              .driver = make_driver(test, schedule, log),
-                             .schedule = job.value});
+                             .provenance = {schedule_command(test, schedule), job.value}});
 }
 
 /// Explores the test, and shows the smallest failure. Returns the exit status.
@@ -75,11 +52,9 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
   options.on_progress = progress.callback();
   const Exploration found = explore(test, options);
   progress.clear();
-  std::cout << "script      " << to_string(test, test.script) << '\n';
-  for (const Level& level : found.levels) std::cout << to_string(level) << '\n';
-  print_notes(found.notes);
-  std::cout << format_conclusion(found) << std::endl;
+  std::cout << labeled("script", to_string(test, test.script)) << format_summary(found);
   if (found.failure) {
+    std::cout << labeled("again", schedule_command(test, found.failure->schedule)) << std::flush;
     const FailingSchedule smallest = with_fewer_operations(*found.failure, options);
     progress.clear();
     show_schedule(smallest.test, smallest.schedule, store);

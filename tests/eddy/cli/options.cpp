@@ -82,7 +82,7 @@ Test finish_options(const TestOptions& options, const std::set<std::string>& giv
       test.notes.push_back(fmt::format("--{} does nothing {}", name, why));
   };
   const WorkloadSpec& spec = *test.spec;
-  const std::string in_workload = "in the workload " + test.spec->checker.name;
+  const std::string in_workload = "in the workload " + spec.checker.name;
   note_unless("topology", spec.has_topology, in_workload);
   for (const char* name : {"key-count", "max-writes-per-key"})
     note_unless(name, spec.has_keys, in_workload);

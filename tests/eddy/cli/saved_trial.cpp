@@ -7,11 +7,9 @@
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/diagnosis.hpp"
-#include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
-#include "tests/eddy/report/results_file.hpp"
 #include "tests/eddy/report/store.hpp"
-#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/report/timeline.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/shrink.hpp"
@@ -34,7 +32,10 @@ class SavedTrial {
   SavedTrial(const Test& test, const SaveOptions& options, Store& store,
              std::filesystem::path directory)
       : test_(test), options_(options), store_(store), directory_(std::move(directory)) {
-    if (options_.command.empty()) options_.command = command_line(test);
+    Provenance& from = options_.provenance;
+    if (from.command.empty()) from.command = command_line(test);
+    from.options = to_json(test);
+    from.build = build_text();
   }
 
   /// Runs the test and saves it. After an exception, saves the partial results and rethrows.
@@ -67,7 +68,7 @@ class SavedTrial {
   /// Saves the results of a trial whose process has died.
   void record_error(const std::string& error) {
     trial_.outcome = outcome_of_error(test_, std::runtime_error(error));
-    save_results();
+    store_.attempt([&] { write_results(directory_, trial_, options_.provenance); });
   }
 
   /// Prints the results, shrinks a failure, and writes the report. Returns the exit status.
@@ -91,24 +92,19 @@ class SavedTrial {
   void save(const MessageLog& log) {
     write("history.jsonl", to_jsonl(trial_.history));
     write("messages.jsonl.gz", gzip(log.to_jsonl(trial_.began)));
-    save_results();
+    store_.attempt([&] { write_results(directory_, trial_, options_.provenance); });
     if (trial_.outcome.passed()) return;
     const Timeline timeline = build_timeline(trial_, log);
     write("timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
     excerpt_ = timeline.excerpt;
   }
 
-  void save_results() {
-    const Provenance provenance = {to_json(test_), options_.command, build_text(), options_.schedule};
-    store_.attempt([&] { write_results(directory_, trial_, provenance); });
-  }
-
   /// Prints the excerpt of the timeline and the command, and writes report.html.
   void show_details() {
     for (const std::string& line : excerpt_) std::cout << line << '\n';
-    std::cout << "again       " << options_.command << std::endl;
+    std::cout << labeled("again", options_.provenance.command) << std::flush;
     if (store_.attempt([&] { write_report(directory_); }))
-      std::cout << "report      " << directory_.string() << "/report.html (open it in a browser)\n";
+      std::cout << labeled("report", directory_.string() + "/report.html (open it in a browser)");
   }
 
   /// Runs show_smallest() in a separate process, because the node may crash or hang with other
@@ -122,7 +118,7 @@ class SavedTrial {
     } catch (const Interrupted&) {
       clear_interrupt();
     } catch (const std::exception& error) {
-      print_notes({std::string("no smaller test was found: ") + error.what()});
+      std::cout << labeled("note", std::string("no smaller test was found: ") + error.what());
     }
     return false;
   }
@@ -135,18 +131,17 @@ class SavedTrial {
     SavedTrial smallest(test, {}, store_, directory_ / "smallest");
     smallest.run();
     if (!smallest.trial_.outcome.fails_like(trial_.outcome)) {
-      print_notes({"the failure did not recur: the program depends on something besides the seed"});
+      std::cout << labeled(
+          "note", "the failure did not recur: the program depends on something besides the seed");
       std::filesystem::remove_all(smallest.directory_);
       return false;
     }
 
-    std::cout << (was_interrupted ? "smallest    (shrinking was interrupted) " : "smallest    ")
-              << smallest.trial_.outcome.reason() << '\n';
+    const std::string prefix = was_interrupted ? "(shrinking was interrupted) " : "";
+    std::cout << labeled("smallest", prefix + smallest.trial_.outcome.reason());
+    const std::string faults = join(fault_names(test.faults), ", ");
     if (test.targeted && !was_interrupted)
-      std::cout << "faults      "
-                << (test.faults.empty() ? "none required"
-                                        : "required: " + join(fault_names(test.faults), ", "))
-                << '\n';
+      std::cout << labeled("faults", faults.empty() ? "none required" : "required: " + faults);
     smallest.show_details();
     return true;
   }

@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "tests/eddy/report/results_file.hpp"
 #include "tests/eddy/run/run.hpp"
 
 // Runs a trial for the user: saves its files, prints its results, and shrinks a failure.
@@ -12,9 +13,8 @@ namespace eddy {
 struct SaveOptions {
   std::string store = "store";
   bool no_shrink = false;
-  std::string command = {};  ///< reproduces the trial; default: `eddy test ...`
   std::shared_ptr<TrialDriver> driver = nullptr;  ///< for an explored schedule
-  Json schedule = nullptr;                        ///< its deviations in words, for results.json
+  Provenance provenance = {};  ///< needs only a schedule, and a command other than `eddy test`
 };
 
 /// Runs the test, saves it in a new directory of the store, shows it, and returns the exit status.

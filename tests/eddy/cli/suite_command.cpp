@@ -15,10 +15,10 @@
 #include "tests/eddy/cli/suite_programs.hpp"
 #include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/os.hpp"
-#include "tests/eddy/report/progress_line.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/suite_table.hpp"
+#include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {

@@ -10,7 +10,7 @@
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cli/saved_trial.hpp"
 #include "tests/eddy/cluster/os.hpp"
-#include "tests/eddy/report/progress_line.hpp"
+#include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/seeds.hpp"
 
@@ -28,53 +28,18 @@ std::vector<Flag> common_flags(SeedLimits& limits, SaveOptions& save) {
           store_flag(save.store)};
 }
 
-void print_coverage(const SeedResults& results) {
-  std::cout << fmt::format("covered     {:.0f} s of load, {} operations\n", results.load_s,
-                           results.operations);
-  Strings counts, untried;
-  for (const FaultId fault : all_faults()) {
-    if (results.faults.contains(fault))
-      counts.push_back(fmt::format("{} {}", results.faults.at(fault), fault_kind(fault).name));
-    else
-      untried.push_back(fault_kind(fault).name);
-  }
-  if (!counts.empty()) std::cout << "faults      " << join(counts, ", ") << '\n';
-  if (!untried.empty()) std::cout << "not tried   " << join(untried, ", ") << " (or no effect)\n";
-}
-
 /// Runs a sweep or fuzzes, and shows the first seed that fails. Returns the exit status.
 int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOptions& save) {
-  constexpr std::size_t max_listed_failures = 20;
-  const Test& base = tests.base;
   const SeedResults results = search_seeds(tests, limits, ProgressLine().callback());
-
-  std::cout << fmt::format("tests       {} passed, {} inconclusive, {} failed (first seed: {}{})\n",
-                           results.passed, results.inconclusive.size(), results.failed.size(),
-                           base.seed, results.interrupted ? "; interrupted" : "");
-  if (results.failed.empty() && results.passed > 0) {
-    print_coverage(results);
-    if (base.spec->has_transactions)
-      std::cout << "checked     " << join(base.consistency_models, ", ") << '\n';
-  }
-  if (!results.inconclusive.empty())
-    print_notes({"too few operations succeeded in the inconclusive seeds: " +
-                 abbreviate(join(results.inconclusive, ", "))});
-  print_notes(results.notes);
-  std::size_t listed = 0;
-  for (const auto& [seed, cause] : results.failed)
-    if (++listed <= max_listed_failures)
-      std::cout << "failed      seed " << seed << ": " << cause << '\n';
-
+  std::cout << format_summary(results, tests.base);
   const int status = exit_status_of(results);
-  if (status == exit_unknown)
-    std::cout << "verdict     unknown: too many tests were inconclusive. Choose fewer faults with "
-                 "--nemesis\n";
   if (status != exit_invalid) return status;
 
   const std::uint64_t seed = results.failed.begin()->first;
   std::cout << "\nseed " << seed << ":" << std::endl;
   if (run_and_show(tests.test_for_seed(seed), save) == exit_valid)
-    print_notes({"this seed failed before, so the program depends on something besides the seed"});
+    std::cout << labeled(
+        "note", "this seed failed before, so the program depends on something besides the seed");
   return status;
 }
 
@@ -98,9 +63,8 @@ Faults expand_faults(const Strings& given) {
 
 /// Returns the model that the node declares, or else the workload's default.
 Strings default_fuzz_models(const Test& test) {
-  const auto& declared = test.declared;
-  if (declared && !declared->consistency_model.empty()) return {declared->consistency_model};
-  return {test.spec->default_model};
+  const bool is_declared = test.declared && !test.declared->consistency_model.empty();
+  return {is_declared ? test.declared->consistency_model : test.spec->default_model};
 }
 
 }  // namespace

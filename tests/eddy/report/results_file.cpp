@@ -98,7 +98,7 @@ Json read_maelstrom_results(const fs::path& directory) try {
 void write_results(const fs::path& directory, const Trial& trial, const Provenance& from) {
   Json json = outcome_json(trial.outcome);
   json.update({{"options", from.options}, {"again", from.command}, {"build", from.build}});
-  if (trial.was_explored) json["schedule"] = from.schedule;
+  if (!from.schedule.is_null()) json["schedule"] = from.schedule;
   if (trial.outcome.error.empty()) {
     json["net"] = trial.traffic.to_json();
     json["rate"] = {{"target", trial.test.rate}, {"achieved", trial.rate()}};
@@ -121,7 +121,7 @@ std::string read_saved_history(const fs::path& directory) {
   return read_file_if_any(directory / "history.jsonl");
 }
 
-Strings read_models(const fs::path& directory) {
+Strings read_models(const fs::path& directory) try {
   if (fs::exists(directory / "results.json"))
     return read_results(directory).at("options").at("consistency-models");
   const Json setting = setting_of(directory, "consistency-models");
@@ -129,6 +129,8 @@ Strings read_models(const fs::path& directory) {
   Strings models;
   for (const std::string name : setting) models.push_back(canonical_model_name(name));
   return models;
+} catch (const std::exception& error) {
+  throw HistoryError(error.what());
 }
 
 SavedResults parse_results(const Json& results) {

@@ -13,13 +13,14 @@ namespace eddy {
 
 /// How a trial was started.
 struct Provenance {
-  Json options;
-  std::string command;  ///< reproduces the trial
-  std::string build;    ///< of eddy
-  Strings schedule;     ///< the deviations of an explored trial, in words
+  std::string command = {};  ///< reproduces the trial
+  Json schedule = {};        ///< the deviations of an explored trial, in words
+  Json options = {};
+  std::string build = {};  ///< of eddy
 };
 
-void write_results(const std::filesystem::path& directory, const Trial& trial, const Provenance& from);
+void write_results(const std::filesystem::path& directory, const Trial& trial,
+                   const Provenance& from);
 
 /// If Maelstrom ran the test, checks its history, and adds Maelstrom's verdict and message counts.
 Json read_results(const std::filesystem::path& directory);
@@ -27,7 +28,7 @@ Json read_results(const std::filesystem::path& directory);
 /// Returns the history in the format of history.jsonl, or "" if there is none.
 std::string read_saved_history(const std::filesystem::path& directory);
 
-/// Returns the test's consistency models, or else Maelstrom's default.
+/// Returns the test's consistency models, or else Maelstrom's default. Throws HistoryError.
 Strings read_models(const std::filesystem::path& directory);
 
 /// The parts of results.json by which a suite judges a test.

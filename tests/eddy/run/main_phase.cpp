@@ -8,7 +8,6 @@ namespace eddy {
 MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random load, Random nemesis,
                      Random targeted_nemesis)
     : context_(context),
-      test_(context.test),
       workers_(workers),
       random_(load),
       faults_{context.loop,

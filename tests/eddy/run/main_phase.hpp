@@ -40,7 +40,7 @@ class MainPhase {
   void end_if_over();
 
   const TrialContext& context_;
-  const Test& test_;
+  const Test& test_ = context_.test;
   Workers& workers_;
   Random random_;
   FaultContext faults_;

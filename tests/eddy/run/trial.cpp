@@ -184,7 +184,15 @@ Outcome::Status Outcome::status() const {
 }
 
 std::string Outcome::reason() const {
-  return error.empty() ? failure_summary(*this) : error.substr(0, error.find('\n'));
+  if (!error.empty()) return error.substr(0, error.find('\n'));
+  if (explanations.empty()) return "";
+  const Explanation& first = explanations.front();
+  std::set<std::string> others;
+  for (const Explanation& each : explanations)
+    if (each.kind != first.kind) others.insert(each.kind);
+  const std::string text = format_explanation(first).front();
+  if (others.empty()) return text;
+  return fmt::format("{} Also: {}.", text, join(others, ", "));
 }
 
 bool Outcome::fails_like(const Outcome& other) const {

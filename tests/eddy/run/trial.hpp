@@ -32,7 +32,7 @@ struct Outcome : Results {
   /// requires a fault during or shortly before each operation of a type that never succeeded. An
   /// explored trial's main phase counts as a fault.
   Status status() const;
-  /// Returns one line that says why the trial did not pass.
+  /// Returns one line: the error, or the first explanation and the kinds of the others.
   std::string reason() const;
   /// Whether the other trial has the same verdict and the same first anomaly or node failure.
   bool fails_like(const Outcome& other) const;

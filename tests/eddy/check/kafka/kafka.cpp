@@ -385,7 +385,7 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   if (!unseen.empty()) result.metrics["unseen"] = unseen;
   const double lag_s = worst_lag_s(kafka);
   result.metrics["worst-realtime-lag"]["lag"] = lag_s;
-  result.summary = fmt::format("lag         at most {:.2f} s\n", lag_s);
+  result.summaries["lag"] = fmt::format("at most {:.2f} s", lag_s);
   return result;
 }
 

@@ -3,7 +3,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/run/run.hpp"
 
 using namespace eddy;

@@ -6,7 +6,7 @@
 #include "tests/eddy/check/explanations.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/workloads/client.hpp"
 
@@ -121,7 +121,7 @@ TEST_CASE("what silenced a node comes before what was lost") {
   const Outcome results = test.check();
   CHECK(results.explanations[0].kind == "silenced");
   CHECK(results.explanations[1].kind == "lost");
-  CHECK(contains(failure_summary(results), "n1 replied to c9 too late."));
+  CHECK(contains(results.reason(), "n1 replied to c9 too late."));
   test.history = broadcast({}, 100, 1, 7).at_ms(900).read(0, {7}).history();
   CHECK(test.check().passed());
 }

@@ -6,7 +6,7 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/cli/options.hpp"
 #include "tests/eddy/cluster/nemesis.hpp"
-#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/run/run.hpp"
 
 using namespace eddy;

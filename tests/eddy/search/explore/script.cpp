@@ -13,9 +13,8 @@ namespace {
 /// Returns the workload's script generator, or else one that draws from its usual load. That one
 /// assumes that every operation writes, except for the kind that the final phase uses.
 ScriptGenerator make_script_generator(const Test& test, Random& final_random) {
-  const WorkloadSpec& spec = *test.spec;
-  if (spec.script_generator) return spec.script_generator;
-  const Workload workload = spec.make(test.workload_options());
+  if (test.spec->script_generator) return test.spec->script_generator;
+  const Workload workload = test.spec->make(test.workload_options());
   const auto step = workload.next_final ? workload.next_final(0, final_random) : std::nullopt;
   return [workload, read = step ? step->invocation.f : ""](const ScriptTurn& turn, Random& random) {
     Invocation drawn = workload.next(turn.worker, random);
@@ -39,11 +38,10 @@ bool has_form_of(const Json& value, const Json& example) {
 
 /// Rejects unknown operations and malformed values, for which the node would otherwise be blamed.
 void check_script(const Test& test, const ClientScript& script) {
-  const WorkloadSpec& spec = *test.spec;
   std::map<std::string, Json> examples;  // of values, by operation
   for (const ScriptedOperation& example : example_script(test))
     examples.emplace(example.invocation.f, example.invocation.value);
-  if (spec.make(test.workload_options()).crash_interval) examples.emplace("crash", nullptr);
+  if (test.spec->make(test.workload_options()).crash_interval) examples.emplace("crash", nullptr);
   for (const ScriptedOperation& operation : script) {
     const std::string& f = operation.invocation.f;
     const Json& value = operation.invocation.value;
@@ -51,7 +49,7 @@ void check_script(const Test& test, const ClientScript& script) {
     const Json& example = examples[f];
     bool fits =
         example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
-    if (spec.has_integer_values && !example.is_null()) fits = is_int64(value);
+    if (test.spec->has_integer_values && !example.is_null()) fits = is_int64(value);
     require(fits,
             fmt::format("{} needs {}", f,
                         example.is_null() ? "no value" : "a value like " + dump_json(example)));
@@ -74,17 +72,16 @@ ScriptedOperation parse_operation(const Test& test, const std::string& text, Tur
   words >> target >> operation.invocation.f;
   std::getline(words, value);
 
-  const Strings& nodes = test.nodes;
   const std::size_t slash = target.find('/');
-  const auto node =
-      static_cast<std::size_t>(std::ranges::find(nodes, target.substr(0, slash)) - nodes.begin());
+  const auto node = static_cast<std::size_t>(
+      std::ranges::find(test.nodes, target.substr(0, slash)) - test.nodes.begin());
   std::size_t client = default_client(test, turns[node]++);
   std::istringstream number(target.substr(slash + 1));
   const bool is_client = slash == std::string::npos || (number >> client && number.eof());
-  require(node < nodes.size() && is_client && !operation.invocation.f.empty(),
+  require(node < test.nodes.size() && is_client && !operation.invocation.f.empty(),
           fmt::format("'{}' is not a node and an operation", text));
   const auto workers = static_cast<std::size_t>(test.worker_count);
-  operation.worker = node + client * nodes.size();
+  operation.worker = node + client * test.nodes.size();
   require(client < workers && operation.worker < workers,
           fmt::format("{} has no client; use a higher --concurrency", target));
 
@@ -122,10 +119,10 @@ ClientScript generate_script(const Test& test, std::size_t count) {
   const auto workers = static_cast<std::size_t>(test.worker_count);
   Random random(test.seed);
   const ScriptGenerator generate = make_script_generator(test, random);
-  const bool ends_with_read = test.spec->script_ends_with_read;
   ClientScript script;
   for (std::size_t i = 0; i < count; ++i) {
-    const bool writes = i < 2 || (!(ends_with_read && i + 1 == count) && random.chance(0.5));
+    const bool is_last_read = test.spec->script_ends_with_read && i + 1 == count;
+    const bool writes = i < 2 || (!is_last_read && random.chance(0.5));
     const Invocation next =
         generate({static_cast<int>(i % workers), writes, i + workers >= count}, random);
     if (next.f.empty()) break;
@@ -156,13 +153,12 @@ ClientScript parse_script(const Test& test, const std::string& text) {
 }
 
 std::string to_string(const Test& test, const ClientScript& script) {
-  const Strings& nodes = test.nodes;
   Strings steps;
   Turns turns;
   for (const auto& [worker, invocation, wait] : script) {
     if (wait > Time(0)) steps.push_back(fmt::format("wait {}", wait / 1ms));
-    const std::size_t node = worker % nodes.size(), client = worker / nodes.size();
-    std::string step = nodes[node];
+    const std::size_t node = worker % test.nodes.size(), client = worker / test.nodes.size();
+    std::string step = test.nodes[node];
     if (client != default_client(test, turns[node]++)) step += fmt::format("/{}", client);
     step += ' ' + invocation.f;
     steps.push_back(invocation.value.is_null() ? step : step + ' ' + dump_json(invocation.value));

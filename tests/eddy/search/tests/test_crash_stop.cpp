@@ -4,7 +4,7 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/options.hpp"
 #include "tests/eddy/cluster/nemesis.hpp"
-#include "tests/eddy/report/summary.hpp"
+#include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/shrink.hpp"
 
