@@ -139,7 +139,7 @@ void Flag::set(const std::string& text) const {
 std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>& flags,
                                   std::string* operand) {
   std::set<std::string> given;
-  std::set<const Strings*> seen_lists;  // two flags may set the same list
+  std::set<Flag::Variable> seen_lists;  // two flags may set the same list
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     if (word.size() < 2 || word[0] != '-') {
@@ -158,8 +158,7 @@ std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>&
       text = words[++i];
     }
     given.insert(flag.name);
-    auto* const* const list = std::get_if<Strings*>(&flag.variable);
-    const bool appends = list && !seen_lists.insert(*list).second;
+    const bool appends = flag.value().is_array() && !seen_lists.insert(flag.variable).second;
     flag.set(appends ? flag.text() + ',' + text : text);
   }
   return given;

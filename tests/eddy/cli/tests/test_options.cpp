@@ -77,6 +77,12 @@ TEST_CASE("the numbers of operations are written as ranges") {
     CHECK_THROWS_AS(flag.set(text), UsageError);
 }
 
+TEST_CASE("the values of a repeated list are concatenated") {
+  TestOptions options;
+  parse_flags({"--nemesis=kill", "--nemesis=loss,pause"}, test_flags(options));
+  CHECK(options.faults == Faults{FaultId::kill, FaultId::loss, FaultId::pause});
+}
+
 TEST_CASE("a flag is true or false") {
   TestOptions options;
   parse_flags({"--strict", "--simulate=false"}, test_flags(options));
