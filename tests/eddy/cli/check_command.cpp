@@ -43,10 +43,9 @@ int check_command(const Arguments& args) {
   const Flag json_flag = {"json", "", &as_json, "print the checker's full result as JSON"};
   const auto given = args.parse(
       {test_flags(test, {"workload", "consistency-models", "strict"}), {json_flag}}, &file);
-  require(given.contains("workload"), "--workload is missing");
-  file = find_history(file);
 
   const Checker& checker = find_workload(test.workload).checker;
+  file = find_history(file);
   const std::string name = file == "-" ? "standard input" : file;
   try {
     if (!given.contains("consistency-models") && file != "-")

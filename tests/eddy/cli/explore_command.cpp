@@ -87,7 +87,6 @@ int explore_command(const Arguments& args) {
       store_flag(store)};
   const auto given = args.parse({shared, own});
 
-  require(given.contains("workload"), "--workload is missing");
   require(!given.contains("script") || !given.contains("operations"),
           "--script and --operations exclude each other");
   require(!given.contains("schedule") || !given.contains("deviations"),

@@ -81,13 +81,12 @@ Test finish_options(const TestOptions& options, const std::set<std::string>& giv
     if (given.contains(name) && !has_effect)
       test.notes.push_back(fmt::format("--{} does nothing {}", name, why));
   };
-  const WorkloadSpec& spec = *test.spec;
-  const std::string in_workload = "in the workload " + spec.checker.name;
-  note_unless("topology", spec.has_topology, in_workload);
+  const std::string in_workload = "in the workload " + test.spec->checker.name;
+  note_unless("topology", test.spec->has_topology, in_workload);
   for (const char* name : {"key-count", "max-writes-per-key"})
-    note_unless(name, spec.has_keys, in_workload);
+    note_unless(name, test.spec->has_keys, in_workload);
   for (const char* name : {"max-txn-length", "consistency-models"})
-    note_unless(name, spec.has_transactions, in_workload);
+    note_unless(name, test.spec->has_transactions, in_workload);
   note_unless("nemesis-interval", !test.faults.empty(), "without --nemesis");
   note_unless("latency-dist", test.latency_ms > 0, "without --latency");
   for (const char* name : {"nodes", "node", "nodes-file"})

@@ -61,12 +61,6 @@ Faults expand_faults(const Strings& given) {
   return faults_named(faults);
 }
 
-/// Returns the model that the node declares, or else the workload's default.
-Strings default_fuzz_models(const Test& test) {
-  const bool is_declared = test.declared && !test.declared->consistency_model.empty();
-  return {is_declared ? test.declared->consistency_model : test.spec->default_model};
-}
-
 }  // namespace
 
 int test_command(const Arguments& args) {
@@ -152,7 +146,6 @@ int fuzz_command(const Arguments& args) {
       {"node-count", "N", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
   const auto given = args.parse({shared, own, common_flags(limits, save)});
 
-  require(given.contains("workload"), "--workload is missing");
   if (!given.contains("seed")) options.seed = std::random_device()() % 1'000'000'000;
   if (given.contains("seeds") && !given.contains("time")) limits.time_s = 0;
   if (!given.contains("seeds")) limits.seeds = UINT32_MAX;
@@ -166,14 +159,15 @@ int fuzz_command(const Arguments& args) {
       require(!contains(named, name), "--nemesis " + name + " needs at least two nodes");
       std::erase(options.faults, fault);
     }
-  if (options.consistency_models.empty())
-    options.consistency_models = default_fuzz_models(resolve(options));
   require(!options.crash_tolerance || options.has_fault(FaultKind::kills),
           "--crash-tolerance needs a fault that kills nodes, as in --nemesis default,kill");
-  const SeedTests tests = {finish_options(options, given), SearchKind::fuzz, node_count};
+  Test base = finish_options(options, given);
+  const std::string declared = base.declared ? base.declared->consistency_model : "";
+  if (!given.contains("consistency-models"))
+    base.consistency_models = {declared.empty() ? base.spec->default_model : declared};
 
   catch_interrupts();
-  return run_seeds(tests, limits, save);
+  return run_seeds({base, SearchKind::fuzz, node_count}, limits, save);
 }
 
 }  // namespace eddy

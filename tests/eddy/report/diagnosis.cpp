@@ -285,10 +285,8 @@ void add_last_message(const MessageLog& log, Outcome& outcome) {
 
 Outcome diagnose(const Trial& trial, const MessageLog& log) {
   Outcome outcome = trial.outcome;
-  if (!outcome.error.empty()) {
-    add_last_message(log, outcome);
-    return outcome;
-  }
+  add_last_message(log, outcome);
+  if (!outcome.error.empty()) return outcome;
   std::vector<Explanation>& explanations = outcome.explanations;
   explain_no_traffic(trial, explanations);
   explain_timeouts(trial, outcome);

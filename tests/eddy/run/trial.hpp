@@ -6,7 +6,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "tests/eddy/check/results.hpp"
 #include "tests/eddy/cluster/cluster.hpp"

@@ -163,10 +163,9 @@ Test SeedTests::test_for_seed(std::uint64_t seed) const {
   if (!test.faults.empty()) test.nemesis_interval_s = interval_s;
   if (test.has_fault(FaultId::loss)) test.p_loss = one_of({0.1, 0.3, 0.5}, random);
   if (test.has_fault(FaultId::duplicate)) test.p_duplicate = one_of({0.1, 0.5}, random);
-  const WorkloadSpec& spec = *base.spec;
-  if (spec.has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
-  if (spec.has_keys) test.key_count = one_of({1, 3, 10}, random);
-  if (spec.has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
+  if (base.spec->has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
+  if (base.spec->has_keys) test.key_count = one_of({1, 3, 10}, random);
+  if (base.spec->has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
   return resolve(test);
 }
 
