@@ -54,7 +54,7 @@ void Cluster::kill(const std::string& id) {
   loop_.cancel(member.init_timeout);
 }
 
-void Cluster::crash(const std::string& id) {
+void Cluster::kill_permanently(const std::string& id) {
   kill(id);
   members_.at(id).is_gone = true;
   network_.set_status(id, Network::Status::crashed);

@@ -46,9 +46,8 @@ class Cluster {
   void start(std::function<void()> on_ready);
 
   void kill(const std::string& id);
-  /// Kills a node permanently.
-  void crash(const std::string& id);
-  /// Starts a dead node again. Does nothing if it is alive or has crashed.
+  void kill_permanently(const std::string& id);
+  /// Starts a dead node again. Does nothing if it is alive or gone.
   void restart(const std::string& id);
   void pause(const std::string& id);
   void resume(const std::string& id);
@@ -56,7 +55,7 @@ class Cluster {
   NodeHost& host(const std::string& id) const { return *members_.at(id).host; }
   const Strings& ids() const { return ids_; }
   bool is_gone(const std::string& id) const { return members_.at(id).is_gone; }
-  /// The nodes that have not crashed.
+  /// The nodes that are not gone.
   Strings survivors() const;
   /// Whether all survivors are alive and have replied to `init`.
   bool all_are_up() const;

@@ -199,7 +199,7 @@ InjectedFault apply_fault(FaultId id, const FaultContext& context, const std::st
       return cut_power(cluster, victim, random);
     case FaultId::crash_stop: {
       const std::string node = victim_first(cluster.survivors(), victim, random).front();
-      cluster.crash(node);
+      cluster.kill_permanently(node);
       return {Json::array({node}), nullptr};
     }
   }

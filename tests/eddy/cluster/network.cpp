@@ -169,8 +169,8 @@ void Network::hand_over(Receiver& receiver, const Envelope& envelope) {
   if (action == Action::deliver || action == Action::duplicate) deliver(receiver, envelope);
   if (action == Action::duplicate) deliver(receiver, envelope);
   if (action == Action::drop) report(NetworkEvent::Kind::lost, envelope);
-  if (action == Action::hold)
-    receiver.held.push_back(envelope);
+  if (action == Action::defer)
+    receiver.deferred.push_back(envelope);
   else if (scheduler_)
     scheduler_->after_delivery(*envelope.message);
   take_next(receiver, true);
@@ -190,9 +190,9 @@ void Network::deliver(Receiver& receiver, const Envelope& envelope) {
   receiver.on_receive(*envelope.message);
 }
 
-void Network::release(const std::string& id) {
+void Network::release_deferred(const std::string& id) {
   Receiver& receiver = receivers_.at(id);
-  requeue(receiver, std::exchange(receiver.held, {}));
+  requeue(receiver, std::exchange(receiver.deferred, {}));
 }
 
 /// Puts the messages at the front of the receiver's queue.

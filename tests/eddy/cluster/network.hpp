@@ -125,8 +125,8 @@ class Network {
   /// Throws std::out_of_range if the sender or the receiver was never added.
   void send(Message message);
 
-  /// Delivers the receiver's held messages (Action::hold) ahead of its queue.
-  void release(const std::string& id);
+  /// Delivers the receiver's deferred messages (Action::defer) ahead of its queue.
+  void release_deferred(const std::string& id);
 
   /// Buffers the messages sent on these links until end_stall(), which delivers them in order, as
   /// TCP does when a link recovers.
@@ -156,7 +156,7 @@ class Network {
     Role role = Role::client;
     OnReceive on_receive = nullptr;
     std::map<std::pair<Time, std::uint64_t>, Envelope> queue = {};  ///< by due time, then arrival
-    std::vector<Envelope> held = {};
+    std::vector<Envelope> deferred = {};
     bool busy = false;     ///< has taken a message from the queue
     TimerId wake_up = {};  ///< ideal delivery: when the first message is due
     Status status = Status::up;

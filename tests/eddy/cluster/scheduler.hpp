@@ -14,13 +14,13 @@ using glomers::Message;
 class Scheduler {
  public:
   /// The fate of a message that its receiver is ready to handle.
-  enum class Action { deliver, drop, duplicate, hold };
+  enum class Action { deliver, drop, duplicate, defer };
 
   virtual ~Scheduler() = default;
 
   /// Called when a receiver takes the message from its queue. before_delivery() follows later.
   virtual void on_dequeue(const Message& message) = 0;
-  /// A held message waits for Network::release(), and after_delivery() is not called for it.
+  /// A deferred message waits for Network::release_deferred(), and skips after_delivery().
   virtual Action before_delivery(const Message& message, bool involves_client) = 0;
   virtual void after_delivery(const Message& message) = 0;
 

@@ -1,5 +1,4 @@
-// Starts a node's process, and patches its program so that it sees virtual time and the same memory
-// in each run.
+// Starts a node's process, and patches it to see virtual time and the same memory in each run.
 
 #include <linux/sched.h>
 #include <sys/auxv.h>
@@ -112,8 +111,7 @@ bool is_go_program(const std::string& file) {
   return has_in_first_bytes(file, 4096, {"\4\0\0\0Go\0\0", 8});
 }
 
-/// Go before 1.22 takes random numbers from the processor's cycle counter. Makes its cputicks()
-/// return 0.
+/// Makes cputicks() return 0, because Go before 1.22 takes random numbers from the cycle counter.
 void stop_cycle_counter(pid_t tid) {
   if (cycle_counters.empty() || !is_go_program(proc_path(tid, "exe"))) return;
   std::ifstream memory(proc_path(tid, "mem"), std::ios::binary);
@@ -133,8 +131,7 @@ void stop_cycle_counter(pid_t tid) {
   }
 }
 
-/// Like fork(), but the child gets its own mount and PID namespaces, so its id is the same in each
-/// run.
+/// Like fork(), but with new mount and PID namespaces, so the child's id is the same in each run.
 pid_t fork_into_namespaces() {
   const std::string user = fmt::format("{0} {0} 1", geteuid());
   const std::string group = fmt::format("{0} {0} 1", getegid());

@@ -156,8 +156,7 @@ std::optional<std::int64_t> emulate_query(TracedThread& thread, Time now) {
   }
 }
 
-/// Sets the kernel's timerfd, and waits until it has expired. Returns false if the process has
-/// closed the file.
+/// Sets the kernel's timerfd, and waits for it to expire. Returns false if the process closed it.
 bool set_timer_file(SyscallEmulator::AlarmId id, Time time) {
   const auto process = open_process(id.first);
   const auto file = static_cast<int>(syscall(SYS_pidfd_getfd, process, id.second, 0));
@@ -268,7 +267,7 @@ void install_syscall_filter(bool has_disk) {
     load(offsetof(seccomp_data, nr));
   };
   load(offsetof(seccomp_data, nr));
-  // A poll for events that does not wait needs no stop.
+  // A non-blocking poll does not need to stop the thread.
   for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
     end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
   for (const Syscalls& calls : {other_stopping_calls, polling_calls, receiving_calls, sending_calls,

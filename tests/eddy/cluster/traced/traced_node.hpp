@@ -104,7 +104,7 @@ class TracedNode : public ProcessHost {
   /// Call when threads that are blocked in the kernel may have been woken.
   void wake_soon();
   bool is_wake_due() const { return next_wake_ <= event_loop_.now(); }
-  /// Call when that check is due, before making it.
+  /// Call just before performing that check.
   void on_wake();
   void on_output_checked() { next_read_ = Time::max(); }
   void record_print() { ++prints_; }
@@ -178,7 +178,7 @@ class TracedThread {
   bool is_asleep() const;
   bool is_stopped() const { return state_letter() == 't'; }
 
-  /// Returns when it resumes at the latest.
+  /// Returns the latest time at which it resumes.
   Time deadline() const { return deadline_; }
   void clear_deadline() { deadline_ = short_sleep_ = Time::max(); }
   /// Schedules a stopped thread to resume after `delay` and the random duration of a step.

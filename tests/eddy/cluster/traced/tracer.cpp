@@ -20,8 +20,8 @@
 namespace eddy {
 namespace {
 
-/// How often the tracer checks a thread that does not stop. The first checks of a thread that has
-/// busy-waited before come sooner, as it probably does so again.
+/// How often the tracer checks a thread that does not stop. Checks start sooner for a thread that
+/// has busy-waited before, as it is likely to do so again.
 constexpr Time check_interval = 4ms;
 constexpr Time min_check_interval = 100us;
 /// The CPU time after which a node fails if all its threads do nothing but compute.
@@ -89,7 +89,7 @@ class SpinDetector {
     const Time used = was_stopped_ ? Time(0) : cpu - cpu_at_last_check_;
     cpu_at_last_check_ = cpu;
     was_stopped_ = false;
-    if (used < min_check_interval / 2) return false;  // others may have had the processor
+    if (used < min_check_interval / 2) return false;  // other processes may have been running
     // A program that exhausts its slice probably spins. Slices cost real time, so shrink them.
     Time& slice = time_slices_[&thread.node];
     const bool exhausts_slice = usage.cpu < slice && usage.cpu + used >= slice;
@@ -127,7 +127,7 @@ class SpinDetector {
       return preempt(usage, usage.cpu > check_interval ? check_interval : max_backoff);
     if (thread.was_preempted() && !all_compute)  // waiting does not use up the time slice
       usage.cpu = std::min(usage.cpu, check_interval);
-    // Stepping is slow, so it needs a reason to suspect a loop.
+    // Single-stepping is slow, so do it only if a loop is likely.
     const bool repeats = !usage.sampled_registers.insert(register_state(thread.tid)).second;
     if (repeats || usage.busy_waits) return step_through_loop(thread, usage);
     return {};

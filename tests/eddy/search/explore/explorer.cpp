@@ -17,8 +17,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredTrial, status, is_pruned, anomalies, 
 
 namespace {
 
-/// Schedules run in batches of this size. Those of one batch do not see each other's states, so in
-/// larger batches more of them run in vain; in smaller ones, processes wait for each other.
+/// Schedules in one batch do not see each other's states, so larger batches do more redundant work.
+/// Smaller ones leave processes idle.
 constexpr std::uint64_t batch_size = 512;
 
 /// Adds the trial's states to the known ones, and the schedules that deviate once more to `next`,

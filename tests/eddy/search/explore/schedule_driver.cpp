@@ -72,8 +72,7 @@ class StateHasher {
   Strings dequeued_;  ///< the receivers of messages that are not yet delivered
 };
 
-/// The faults of nodes that a schedule injects. Unlike those of a nemesis, several of one kind may
-/// overlap.
+/// The node faults that a schedule injects. Unlike a nemesis's, several of one kind may overlap.
 class ExploredFaults {
  public:
   ExploredFaults(const ExploredTest& test, const TrialContext& context, StateHasher& hasher)
@@ -173,7 +172,7 @@ class ExploredFaults {
   void crash(const std::string& node) {
     const FaultKind& kind = fault_kind(FaultId::crash_stop);
     stopped_[node] = &kind;
-    context_.cluster.crash(node);
+    context_.cluster.kill_permanently(node);
     hasher_.add(node, kind.begin_f, context_.loop.now());
     context_.record_fault(kind.begin_f, Json::array({node}));
   }
@@ -289,8 +288,8 @@ class ScheduleDriver : public TrialDriver {
   void observe(const NetworkEvent& event) override { hasher_.observe(event); }
 
  private:
-  /// A message that was set aside.
-  struct Held {
+  /// A message whose delivery was deferred.
+  struct Deferred {
     std::string receiver;
     const Message* message;  ///< owned by the network
     std::uint64_t hash;
@@ -327,7 +326,7 @@ class ScheduleDriver : public TrialDriver {
   StateHash state() const {
     StateHash state = hasher_.state();
     mix(state, {ticks(context_->loop.now()), script_->hash(), faults_->hash()});
-    for (const Held& held : held_) mix(state, {held.hash, held.until_timer});
+    for (const Deferred& each : deferred_) mix(state, {each.hash, each.until_timer});
     for (const std::string& node : timer_first_) mix(state, {hash_of(node)});
     return state;
   }
@@ -357,9 +356,9 @@ class ScheduleDriver : public TrialDriver {
     if (!context_) return Action::deliver;
     const bool to_node = is_node(receiver);
     if (!to_node && (involves_client || !contains(service_names, receiver))) return Action::deliver;
-    const bool is_held =
-        std::ranges::any_of(held_, [&](const Held& held) { return held.message == &message; });
-    if (is_held || timer_first_.contains(receiver)) return Action::hold;
+    const bool is_deferred = std::ranges::any_of(
+        deferred_, [&](const Deferred& each) { return each.message == &message; });
+    if (is_deferred || timer_first_.contains(receiver)) return Action::defer;
     const std::string name =
         fmt::format("{}'s {} to {}", message.src, type_of(message.body), receiver);
     const std::string event = fmt::format("{} #{}", name, ++messages_[name]);
@@ -382,14 +381,14 @@ class ScheduleDriver : public TrialDriver {
         return Action::duplicate;
       case Deviation::overtaken:
       case Deviation::overdue:
-        held_.push_back(
+        deferred_.push_back(
             {receiver, &message, hash_of(to_line(message)), chosen == Deviation::overdue});
         if (chosen == Deviation::overdue) expect_timer(receiver);
-        return Action::hold;
+        return Action::defer;
       case Deviation::timer_first:
         timer_first_.insert(receiver);
         expect_timer(receiver);
-        return Action::hold;
+        return Action::defer;
       default:
         faults_->inject(*chosen, receiver);
         return Action::deliver;
@@ -433,10 +432,10 @@ class ScheduleDriver : public TrialDriver {
     if (++log_.events > max_events)
       throw NodeFailure(FailureKind::endless_events, member,
                         "never stops sending messages and setting timers");
-    const std::size_t released = std::erase_if(held_, [&](const Held& held) {
-      return held.receiver == member && (is_timer || !held.until_timer);
+    const std::size_t released = std::erase_if(deferred_, [&](const Deferred& each) {
+      return each.receiver == member && (is_timer || !each.until_timer);
     });
-    if (released > 0 || is_timer) context_->network.release(member);
+    if (released > 0 || is_timer) context_->network.release_deferred(member);
   }
 
   void end_window() {
@@ -449,9 +448,10 @@ class ScheduleDriver : public TrialDriver {
     }
     window_is_over_ = true;
     timer_first_.clear();
-    held_.clear();
-    for (const std::string& node : context_->cluster.ids()) context_->network.release(node);
-    for (const std::string& service : service_names) context_->network.release(service);
+    deferred_.clear();
+    for (const std::string& node : context_->cluster.ids())
+      context_->network.release_deferred(node);
+    for (const std::string& service : service_names) context_->network.release_deferred(service);
     faults_->end_all();
     script_->plan_next();
     end_if_over();
@@ -477,7 +477,7 @@ class ScheduleDriver : public TrialDriver {
   StateHasher hasher_;
   std::map<std::string, int> messages_;  ///< counts by sender, type and receiver
 
-  std::vector<Held> held_;
+  std::vector<Deferred> deferred_;
   std::set<std::string> timer_first_;  ///< nodes whose messages wait for their next timer
 };
 
