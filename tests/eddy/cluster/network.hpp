@@ -138,6 +138,7 @@ class Network {
   /// follow from one request then no longer depend on other requests.
   void reseed(Random random);
 
+  void set_latency(Latency latency) { options_.latency = latency; }
   LinkFaults& faults() { return faults_; }
   const Traffic& traffic() const { return traffic_; }
   void observe(Observer observer) { observer_ = std::move(observer); }
