@@ -1,4 +1,4 @@
-// A headless Chromium, and reports opened in it.
+// Helpers that open reports in headless Chromium.
 
 import assert from "node:assert/strict";
 import {existsSync, mkdtempSync, readFileSync, rmSync} from "node:fs";
@@ -8,19 +8,25 @@ import {pathToFileURL} from "node:url";
 import {gunzipSync} from "node:zlib";
 
 const {chromium} = await import("playwright-core").catch(() => ({}));
-const chromium_path = process.env.CHROMIUM || "/usr/bin/chromium";
+const CHROMIUM_PATH = process.env.CHROMIUM || "/usr/bin/chromium";
+const CHROMIUM_FLAGS = [
+  "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
+  "--disable-background-networking", "--disable-component-update", "--disable-sync",
+];
 
-/** For test(): why it is not run; false where there is a browser. */
-export const noBrowser = !existsSync(chromium_path) ? "no browser at " + chromium_path : !chromium ? "no playwright-core" : false;
+/** The reason to skip the browser tests, or false if they can run. */
+export const skipReason = !existsSync(CHROMIUM_PATH) ? "no browser at " + CHROMIUM_PATH
+  : !chromium && "playwright-core is not installed";
 
-const flags = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
-  "--disable-background-networking", "--disable-component-update", "--disable-sync"];
-
-/** {page, problems: [text]}: the report of a test's directory, once it is drawn; closed when the test `t` ends. */
-export async function open(t, directory, {width = 1400, height = 900, dark = false, touch = false} = {}) {
+/**
+ * Opens the report in `directory` for the duration of the test `t`, and waits until it is drawn.
+ * Returns {page, problems}; `problems` collects errors, warnings and network requests.
+ */
+export async function openReport(t, directory, screen = {}) {
+  const {width = 1400, height = 900, dark = false, touch = false} = screen;
   const profile = mkdtempSync(join(tmpdir(), "report-profile-"));
   const context = await chromium.launchPersistentContext(profile, {
-    executablePath: chromium_path, headless: true, args: flags,
+    executablePath: CHROMIUM_PATH, headless: true, args: CHROMIUM_FLAGS,
     viewport: {width, height}, colorScheme: dark ? "dark" : "light", hasTouch: touch,
   });
   t.after(async () => {
@@ -29,28 +35,32 @@ export async function open(t, directory, {width = 1400, height = 900, dark = fal
   });
   const page = await context.newPage();
   const problems = [];
-  page.on("console", (message) => { if (["error", "warning"].includes(message.type())) problems.push(message.text()); });
+  page.on("console", (message) => {
+    if (["error", "warning"].includes(message.type())) problems.push(message.text());
+  });
   page.on("pageerror", (error) => problems.push(String(error.stack)));
-  page.on("request", (request) => { if (!/^(file|data|blob):/.test(request.url())) problems.push("request to " + request.url()); });
+  page.on("request", (request) => {
+    if (!/^(file|data|blob):/.test(request.url())) problems.push("request to " + request.url());
+  });
   await page.goto(pathToFileURL(join(directory, "report.html")).href);
   await page.waitForFunction(() => document.documentElement.dataset.ready, null, {timeout: 120000});
-  assert.equal(await page.evaluate(() => document.documentElement.dataset.ready), "yes", problems.join("\n"));
-  await settle(page);
+  const ready = await page.evaluate(() => document.documentElement.dataset.ready);
+  assert.equal(ready, "yes", problems.join("\n"));
+  await waitForRedraw(page);
   return {page, problems};
 }
 
-/** Waits until what was asked for is drawn: two frames, and the charts' delay. */
-export async function settle(page) {
-  await page.evaluate(() => new Promise((done) => setTimeout(() => requestAnimationFrame(() => requestAnimationFrame(done)), 250)));
+/** Waits for the charts' debounce delay and two more frames. */
+export async function waitForRedraw(page) {
+  await page.evaluate(() => new Promise((resolve) =>
+    setTimeout(() => requestAnimationFrame(() => requestAnimationFrame(resolve)), 250)));
 }
 
-/** The messages that the bench recorded, one object each. */
-export function recordedMessages(directory) {
+/** Returns the number of recorded messages, counting each copy of a duplicated one. */
+export function countRecordedMessages(directory) {
   const text = gunzipSync(readFileSync(join(directory, "messages.jsonl.gz"))).toString();
-  return text.split("\n").filter(Boolean).map((line) => JSON.parse(line));
-}
-
-/** Arrows of a recorded message: one for each copy, one for a message still on its way. */
-export function arrowsOf(message) {
-  return Math.max(1, (message.took_us || []).length + (message.lost_us || []).length);
+  return text.split("\n").filter(Boolean).reduce((sum, line) => {
+    const {took_us: delivered = [], lost_us: lost = []} = JSON.parse(line);
+    return sum + Math.max(1, delivered.length + lost.length);
+  }, 0);
 }

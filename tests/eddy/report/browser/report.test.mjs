@@ -1,26 +1,26 @@
-// Opens the reports that scripts/test_report.sh made (REPORTS has a directory for each run) and uses them
-// as a person would.
+// End-to-end tests of the reports that scripts/test_report.sh generates. $REPORTS has one
+// subdirectory per report.
 
 import assert from "node:assert/strict";
-import {mkdirSync, readdirSync, readFileSync} from "node:fs";
+import {mkdirSync, readdirSync} from "node:fs";
 import {join} from "node:path";
 import {test} from "node:test";
-import {open, settle, recordedMessages, arrowsOf, noBrowser} from "./browser.mjs";
+import {countRecordedMessages, openReport, skipReason, waitForRedraw} from "./browser.mjs";
 
-const reports = process.env.REPORTS, screenshots = process.env.SCREENSHOTS;
-const limits = {timeout: 300000, skip: noBrowser};  // a busy machine is slow
+const {REPORTS, SCREENSHOTS} = process.env;
+const TEST_OPTIONS = {timeout: 300000, skip: skipReason};  // allow for a busy machine
 
-async function picture(page, name) {
-  if (!screenshots) return;
-  mkdirSync(screenshots, {recursive: true});
-  await page.screenshot({path: join(screenshots, name + ".png"), fullPage: true});
+async function saveScreenshot(page, name) {
+  if (!SCREENSHOTS) return;
+  mkdirSync(SCREENSHOTS, {recursive: true});
+  await page.screenshot({path: join(SCREENSHOTS, name + ".png"), fullPage: true});
 }
 
-/** A test with the report of that run open, which must cause no errors, warnings or requests. */
-function use(run, what, f, look) {
-  test(`${run}: ${what}`, limits, async (t) => {
-    const {page, problems} = await open(t, join(reports, run), look);
-    await f(page);
+/** Defines a test of one report. Any error, warning or network request fails it. */
+function testReport(report, description, body, screen) {
+  test(`${report}: ${description}`, TEST_OPTIONS, async (t) => {
+    const {page, problems} = await openReport(t, join(REPORTS, report), screen);
+    await body(page);
     assert.deepEqual(problems, []);
   });
 }
@@ -28,133 +28,139 @@ function use(run, what, f, look) {
 async function follow(page, text) {
   await page.fill("#search", text);
   await page.press("#search", "Enter");
-  await settle(page);
+  await waitForRedraw(page);
 }
 
-async function showFinding(page, number = 0) {
-  await page.locator(".cause").nth(number).click();
-  await settle(page);
+async function showFirstFinding(page) {
+  await page.locator(".finding").first().click();
+  await waitForRedraw(page);
 }
 
-for (const run of readdirSync(reports).sort())
-  use(run, "says whether it is valid, and findings lead to their place", async (page) => {
-    const {valid, messages} = await page.evaluate(() =>
-      ({valid: eddyReport.run.results.valid, messages: eddyReport.run.messages.count}));
-    if (messages > 0)
-      assert.equal(messages, recordedMessages(join(reports, run)).reduce((sum, each) => sum + arrowsOf(each), 0));
-    assert.match(await page.textContent(".badge"), valid === true ? /✓ valid/ : valid === false ? /✗ invalid/ : /unknown/);
-    await picture(page, run);
+for (const report of readdirSync(REPORTS).sort())
+  testReport(report, "shows the verdict, and a finding reveals its operations", async (page) => {
+    const valid = await page.evaluate(() => eddyReport.trial.results.valid);
+    const count = await page.evaluate(() => eddyReport.trial.messages.count);
+    if (count > 0) assert.equal(count, countRecordedMessages(join(REPORTS, report)));
+    assert.match(await page.textContent(".badge"),
+        valid === true ? /✓ valid/ : valid === false ? /✗ invalid/ : /unknown/);
+    await saveScreenshot(page, report);
     if (valid !== false) return;
-    await showFinding(page);
-    await picture(page, `${run}-finding`);
-    const isInView = await page.evaluate(() => {
-      const {run: {ops}, scene: {finding, followed}, view} = eddyReport;
-      return finding.ops.every((op) => followed.ops.has(op.id) && op.t1 >= view.t0 && ops[op.id].t0 <= view.t1);
-    });
-    assert.ok(isInView);
+    await showFirstFinding(page);
+    await saveScreenshot(page, `${report}-finding`);
+    assert.ok(await page.evaluate(() => {
+      const {scene: {finding, trace}, view} = eddyReport;
+      return finding.ops.every((op) =>
+        trace.ops.has(op.id) && op.t1 >= view.t0 && op.t0 <= view.t1);
+    }));
   });
 
-use("broadcast-valid", "a value can be followed to every node", async (page) => {
+testReport("broadcast-valid", "a value can be followed to every node", async (page) => {
   await follow(page, "3");
-  assert.equal(await page.evaluate(() => eddyReport.scene.followed.holders.map(({node}) => node).sort().join()), "n0,n1,n2,n3,n4");
+  const nodes = await page.evaluate(() => eddyReport.scene.trace.holders.map(({node}) => node));
+  assert.deepEqual(nodes.sort(), ["n0", "n1", "n2", "n3", "n4"]);
   assert.match(await page.textContent(".toolbar"), /Following value 3/);
   await page.click("#panel .steps button >> nth=0");
   assert.match(await page.textContent("#panel"), /broadcast 3/);
 });
 
-use("broadcast-valid", "a click on an arrow shows its message and follows its value", async (page) => {
+testReport("broadcast-valid", "clicking selects an arrow and follows its value", async (page) => {
   const row = await page.evaluate(() => {
-    const {run: {messages: m}, view} = eddyReport;
-    const found = m.type.findIndex((type, i) => type === "broadcast" && m.t0[i] > 1e6);
-    view.set(m.t0[found] - 2000, m.t0[found] + 2000);
+    const {trial: {messages: {type: types, t0}}, view} = eddyReport;
+    const found = types.findIndex((type, i) => type === "broadcast" && t0[i] > 1e6);
+    view.setTimes(t0[found] - 2000, t0[found] + 2000);
     return found;
   });
-  await settle(page);
+  await waitForRedraw(page);
   const {x0, y0, x1, y1} = await page.evaluate((i) => eddyReport.diagram.frame.arrow(i), row);
   await page.click("#diagram", {position: {x: (x0 + x1) / 2, y: (y0 + y1) / 2}});
-  await settle(page);
+  await waitForRedraw(page);
   assert.equal(await page.evaluate(() => eddyReport.scene.selected.row), row);
   assert.match(await page.textContent("#panel pre"), /"type": ?"broadcast"/);
-  assert.notEqual(await page.evaluate(() => eddyReport.scene.followed.term.value), undefined);
+  assert.notEqual(await page.evaluate(() => eddyReport.scene.trace.term.value), undefined);
 });
 
-use("broadcast-valid", "keys, wheel and buttons zoom, move, step and stop", async (page) => {
-  const span = () => page.evaluate(() => eddyReport.view.span), whole = await span();
+testReport("broadcast-valid", "the keyboard, wheel and toolbar control the view", async (page) => {
+  const span = () => page.evaluate(() => eddyReport.view.span), fullSpan = await span();
   await page.focus("#diagram");
   await page.keyboard.press("+");
-  assert.ok(await span() < whole);
-  const begin = await page.evaluate(() => eddyReport.view.t0);
+  assert.ok(await span() < fullSpan);
+  const start = await page.evaluate(() => eddyReport.view.t0);
   await page.keyboard.press("ArrowRight");
-  assert.ok(await page.evaluate(() => eddyReport.view.t0) > begin);
+  assert.ok(await page.evaluate(() => eddyReport.view.t0) > start);
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
-  assert.notEqual(await page.evaluate(() => eddyReport.scene.followed), null);
+  assert.notEqual(await page.evaluate(() => eddyReport.scene.trace), null);
   await page.keyboard.press("Escape");
-  assert.equal(await page.evaluate(() => eddyReport.scene.followed), null);
-  await page.click("text=Whole run");
-  assert.ok(Math.abs(await span() - whole) < 1);
+  assert.equal(await page.evaluate(() => eddyReport.scene.trace), null);
+  await page.click('button:text("Zoom to fit")');
+  assert.ok(Math.abs(await span() - fullSpan) < 1);
   await page.hover("#diagram");
   await page.keyboard.down("Control");
   await page.mouse.wheel(0, -120);
-  await settle(page);
-  assert.ok(await span() < whole);
+  await waitForRedraw(page);
+  assert.ok(await span() < fullSpan);
 });
 
-use("broadcast-valid", "filters hide messages", async (page) => {
-  const shown = () => page.evaluate(() => eddyReport.scene.shown.reduce((a, b) => a + b, 0)), all = await shown();
+testReport("broadcast-valid", "filters hide messages", async (page) => {
+  const count = () => page.evaluate(() => eddyReport.scene.rowMask.reduce((a, b) => a + b, 0));
+  const total = await count();
   await page.click(".filters summary");
   await page.click('.filters input[data-name="replicate"]');
-  assert.ok(await shown() < all);
-  await page.click("text=Remove filters");
-  assert.equal(await shown(), all);
+  assert.ok(await count() < total);
+  await page.click("text=Clear filters");
+  assert.equal(await count(), total);
 });
 
-use("broadcast-valid", "a figure and its details are on separate lines", async (page) => {
-  const [value, details] = await page.locator(".figures > div").first().locator("dd")
-      .evaluateAll((all) => all.map((each) => each.getBoundingClientRect().toJSON()));
-  assert.ok(value.bottom <= details.top + 1);
+testReport("broadcast-valid", "a metric and its note are on separate lines", async (page) => {
+  const [value, note] = await page.locator(".metrics > div").first().locator("dd")
+      .evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().toJSON()));
+  assert.ok(value.bottom <= note.top + 1);
 });
 
-use("broadcast-smallest", "the first line says why values are lost", async (page) => {
-  assert.match(await page.locator(".cause").first().textContent(), /nodes sent nothing to each other/);
+testReport("broadcast-smallest", "the first finding explains why values are lost", async (page) => {
+  const text = await page.locator(".finding").first().textContent();
+  assert.match(text, /nodes sent nothing to each other/);
 });
 
-use("broadcast-smallest", "the smallest test links to the whole one", async (page) => {
+testReport("broadcast-smallest", "the smallest test links to the original", async (page) => {
   assert.equal(await page.locator('a[href="../report.html"]').count(), 1);
 });
 
-use("kafka-invalid", "a finding shows the log of its key", async (page) => {
-  await showFinding(page);
+testReport("kafka-invalid", "a finding shows the log of its key", async (page) => {
+  await showFirstFinding(page);
   assert.ok(await page.locator(".log td").count() > 0);
 });
 
-use("txn-rw-register-invalid", "a cycle of transactions is drawn over them", async (page) => {
-  const number = await page.evaluate(() => eddyReport.findings.findIndex((finding) => finding.cycle));
-  await page.evaluate((i) => document.querySelectorAll(".cause")[i].click(), number);
-  const path = await page.evaluate(() => eddyReport.scene.finding.path.map(({label}) => label));
-  assert.ok(path.length >= 3 && path[0] === "T1" && path.at(-1) === "T1");
+testReport("txn-rw-register-invalid", "a dependency cycle is drawn as a path", async (page) => {
+  const index = await page.evaluate(() => eddyReport.findings.findIndex(({cycle}) => cycle));
+  await page.evaluate((i) => document.querySelectorAll(".finding")[i].click(), index);
+  const labels = await page.evaluate(() => eddyReport.scene.finding.path.map(({label}) => label));
+  assert.ok(labels.length >= 3 && labels[0] === "T1" && labels.at(-1) === "T1");
 });
 
-use("lin-kv-invalid", "an order of a key's operations ends at the one that has no place", async (page) => {
-  const path = await page.evaluate(() => eddyReport.findings.find((finding) => finding.path.length > 0).path);
+testReport("lin-kv-invalid", "the linearization ends at the illegal operation", async (page) => {
+  const {path} = await page.evaluate(() =>
+    eddyReport.findings.find((finding) => finding.path.length > 0));
   assert.equal(path.at(-1).label, "✕");
-  path.slice(0, -1).forEach(({op, time}, i) => assert.ok(op.t0 <= time && time <= op.t1 && (i === 0 || time > path[i - 1].time)));
+  path.slice(0, -1).forEach(({op, time}, i) =>
+    assert.ok(op.t0 <= time && time <= op.t1 && (i === 0 || time > path[i - 1].time)));
 });
 
-use("long-integers", "integers beyond 2^53 are exact, and Maelstrom's verdict is shown", async (page) => {
+testReport("long-integers", "shows Maelstrom's verdict and exact integers", async (page) => {
   assert.match(await page.textContent(".verdict"), /own verdict: ✗ invalid/);
   await follow(page, "9007199254740993");
   assert.match(await page.textContent("#panel"), /9007199254740993/);
 });
 
-for (const [name, look] of [["phone", {width: 390, height: 800, touch: true}], ["dark", {dark: true}]])
-  use("broadcast-valid", `fits a ${name} screen`, async (page) => {
+const SCREENS = {phone: {width: 390, height: 800, touch: true}, dark: {dark: true}};
+for (const [name, screen] of Object.entries(SCREENS))
+  testReport("broadcast-valid", `fits a ${name} screen`, async (page) => {
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
-    await picture(page, `broadcast-valid-${name}`);
-  }, look);
+    await saveScreenshot(page, `broadcast-valid-${name}`);
+  }, screen);
 
-use("kafka-long", "100,000 messages are drawn as few lines", async (page) => {
-  const {count, lines} = await page.evaluate(() =>
-    ({count: eddyReport.run.messages.count, lines: eddyReport.diagram.frame.paint().lines}));
-  assert.ok(count > 100000 && lines <= 4000, `${count} messages, ${lines} lines`);
+testReport("kafka-long", "100,000 messages are drawn as at most 4,000 arrows", async (page) => {
+  const count = await page.evaluate(() => eddyReport.trial.messages.count);
+  const {arrowCount} = await page.evaluate(() => eddyReport.diagram.frame.paint());
+  assert.ok(count > 100000 && arrowCount <= 4000, `${count} messages, ${arrowCount} arrows`);
 });
