@@ -196,6 +196,8 @@ std::string Outcome::reason() const {
 }
 
 bool Outcome::fails_like(const Outcome& other) const {
+  for (const std::string& kind : anomalies())
+    if (!workload.findings.contains(kind) && !other.anomalies().contains(kind)) return false;
   return verdict == other.verdict && node_failure == other.node_failure &&
          broken_invariant == other.broken_invariant && first_anomaly() == other.first_anomaly();
 }

@@ -34,6 +34,7 @@ struct Outcome : Results {
   /// Returns one line: the error, or the first explanation and the kinds of the others.
   std::string reason() const;
   /// Whether the other trial has the same verdict and the same first anomaly or node failure.
+  /// Only the workload's checker may find further anomalies, since one bug often causes several.
   bool fails_like(const Outcome& other) const;
 };
 

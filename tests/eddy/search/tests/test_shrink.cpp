@@ -105,12 +105,12 @@ TEST_CASE("shrinking keeps what the workload and each anomaly need") {
   registers.node_count = 2;
   CHECK(resolve(shrunk(registers).test).worker_count == 2);  // two clients per node
 
-  TestOptions echo = failing("echo", "none");
-  echo.node_count = 3;
-  echo.availability = 1;
-  echo.faults = {FaultId::slow, FaultId::kill};
-  echo.seed = 1;
-  const Shrunk smallest = shrunk(echo);
+  TestOptions unavailable = failing("echo", "none");
+  unavailable.node_count = 3;
+  unavailable.availability = 1;
+  unavailable.faults = {FaultId::slow, FaultId::kill};
+  unavailable.seed = 1;
+  const Shrunk smallest = shrunk(unavailable);
   CHECK(smallest.trial.outcome.anomalies() == std::set<std::string>{"availability"});
   CHECK(smallest.test.faults == Faults{FaultId::kill});
 }
