@@ -15,6 +15,29 @@
 namespace eddy {
 namespace {
 
+std::string verdict_line(const Exploration& found) {
+  const std::uint64_t run = found.sum(&Level::run), inconclusive = found.sum(&Level::inconclusive);
+  if (found.failure) return labeled("fails", "schedule {}: {}", run, found.failure->anomalies);
+  if (found.interrupted) return labeled("interrupted", "after {} schedules; none failed", run);
+  if (found.levels[0].inconclusive > 0)
+    return labeled("unknown",
+                   "some type of operation never succeeded, even in the regular schedule");
+  if (found.verdict == Verdict::unknown)
+    return labeled("unknown", "{} of {} schedules were inconclusive", inconclusive, run);
+  if (inconclusive == 0) return labeled("passes", "all {} schedules", run);
+  return labeled("passes", "{} of {} schedules; the others were inconclusive", run - inconclusive,
+                 run);
+}
+
+std::string format_exploration(const Exploration& found) {
+  std::string text;
+  for (const Level& level : found.levels)
+    text += fmt::format(
+        "deviations {}  {} of {} schedules run; {} ended in a known state, {} were inconclusive\n",
+        level.deviations, level.run, level.total, level.pruned, level.inconclusive);
+  return text + note_lines(found.notes) + verdict_line(found);
+}
+
 TestOptions explore_defaults() {
   TestOptions options;
   options.simulate = true;
@@ -52,7 +75,7 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
   options.on_progress = progress.callback();
   const Exploration found = explore(test, options);
   progress.clear();
-  std::cout << labeled("script", to_string(test, test.script)) << format_summary(found);
+  std::cout << labeled("script", to_string(test, test.script)) << format_exploration(found);
   if (found.failure) {
     std::cout << labeled("again", schedule_command(test, found.failure->schedule)) << std::flush;
     const FailingSchedule smallest = with_fewer_operations(*found.failure, options);

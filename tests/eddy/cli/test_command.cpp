@@ -17,6 +17,42 @@
 namespace eddy {
 namespace {
 
+std::string coverage_lines(const SeedResults& results, const Test& base) {
+  std::string text =
+      labeled("covered", "{:.0f} s of load, {} operations", results.load_s, results.operations);
+  Strings counts;
+  Faults untried = all_faults();
+  for (const auto& [fault, count] : results.faults) {
+    counts.push_back(fmt::format("{} {}", count, fault_kind(fault).name));
+    std::erase(untried, fault);
+  }
+  if (!counts.empty()) text += labeled("faults", join(counts, ", "));
+  if (!untried.empty())
+    text += labeled("not tried", "{} (or no effect)", join(fault_names(untried), ", "));
+  if (base.spec->has_transactions) text += labeled("checked", join(base.consistency_models, ", "));
+  return text;
+}
+
+/// Counts the seeds of a sweep or of fuzzing, and lists their failures or their coverage.
+std::string format_seeds(const SeedResults& results, const Test& base) {
+  constexpr std::size_t max_listed_failures = 20;
+  std::string text = labeled("tests", "{} passed, {} inconclusive, {} failed (first seed: {}{})",
+                             results.passed, results.inconclusive.size(), results.failed.size(),
+                             base.seed, results.interrupted ? "; interrupted" : "");
+  if (results.failed.empty() && results.passed > 0) text += coverage_lines(results, base);
+  if (!results.inconclusive.empty())
+    text += labeled("note", "too few operations succeeded in the inconclusive seeds: {}",
+                    abbreviate(join(results.inconclusive, ", ")));
+  text += note_lines(results.notes);
+  std::size_t listed = 0;
+  for (const auto& [seed, cause] : results.failed)
+    if (++listed <= max_listed_failures) text += labeled("failed", "seed {}: {}", seed, cause);
+  if (results.verdict != Verdict::unknown || results.interrupted) return text;
+  return text +
+         labeled("verdict",
+                 "unknown: too many tests were inconclusive. Choose fewer faults with --nemesis");
+}
+
 /// The faults that `eddy fuzz` uses by default. Nodes keep their memory in all of them.
 const Strings default_fuzz_faults = {"partition", "one-way", "stall", "loss", "duplicate",
                                      "reorder",   "hold",    "slow",  "pause"};
@@ -31,7 +67,7 @@ std::vector<Flag> common_flags(SeedLimits& limits, SaveOptions& save) {
 /// Runs a sweep or fuzzes, and shows the first seed that fails. Returns the exit status.
 int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOptions& save) {
   const SeedResults results = search_seeds(tests, limits, ProgressLine().callback());
-  std::cout << format_summary(results, tests.base);
+  std::cout << format_seeds(results, tests.base);
   const int status = exit_status_of(results);
   if (status != exit_invalid) return status;
 

@@ -2,28 +2,31 @@
 
 // Formats results and progress for the terminal.
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <chrono>
 #include <cstdio>
 #include <string>
 
-#include "tests/eddy/search/explore/explorer.hpp"
-#include "tests/eddy/search/seeds.hpp"
+#include "tests/eddy/run/trial.hpp"
 
 namespace eddy {
 
 /// Returns a line with the label in the first column and the text in the second.
 std::string labeled(const std::string& label, const std::string& text);
+template <class First, class... Rest>
+std::string labeled(const std::string& label,
+                    fmt::format_string<const First&, const Rest&...> format, const First& first,
+                    const Rest&... rest) {
+  return labeled(label, fmt::format(format, first, rest...));
+}
+std::string note_lines(const Strings& notes);
 
 /// Returns the verdict, its explanations, the notes and, if the trial passed, its metrics.
 std::string format_summary(const Trial& trial);
 /// Includes only the metrics that follow from the history, but does so for any verdict.
 std::string format_summary(const Outcome& outcome);
-/// Counts the seeds of a sweep or of fuzzing, and lists their failures or their coverage.
-std::string format_summary(const SeedResults& results, const Test& base);
-/// Counts the schedules of an exploration, and gives its verdict.
-std::string format_summary(const Exploration& found);
 
 /// Shows progress on standard error once the work has taken two seconds. On a terminal it rewrites
 /// one line every second; otherwise it prints a new line every five seconds.
