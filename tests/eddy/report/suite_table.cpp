@@ -80,7 +80,7 @@ void set_results(const SavedResults& results, SuitePart& part) {
 std::string format_row(const SuitePart& part) {
   Strings metrics;
   for (const Metric& metric : part.metrics) metrics.push_back(format_metric(metric));
-  std::string text = fmt::format("{:15}{:11}{:19} {}\n", part.name, name_of(part.status),
+  std::string text = fmt::format("{:14} {:11}{:19} {}\n", part.name, name_of(part.status),
                                  part.program.filename().string(), join(metrics, ", "));
   if (!part.why.empty()) text += fmt::format("{:26}{}\n", "", part.why);
   for (const std::string& note : part.notes) text += fmt::format("{:26}note: {}\n", "", note);
