@@ -165,11 +165,7 @@ void Cluster::handle_output(Member& member, Message message) {
                   fmt::format("sent a message with an unknown `{}`, '{}'{}",
                               name == message.src ? "src" : "dest", name, maelstrom_continues),
                   dump_json(message));
-  if (message.src != sender.id()) {
-    SpoofedSenders& spoofed = violations_.spoofed_senders[sender.id()];
-    if (spoofed.count == 0) spoofed = {.first = message, .time = loop_.now()};
-    ++spoofed.count;
-  }
+  if (message.src != sender.id()) violations_.spoofed_senders.try_emplace(sender.id(), message);
   check_for_flood(sender, message);
   network_.send(std::move(message));
 }

@@ -23,17 +23,11 @@ struct Silenced {
   std::string reason;  ///< printed after the node's name
 };
 
-/// Messages that a node sent with the `src` of another node or a client. Maelstrom allows this.
-struct SpoofedSenders {
-  std::size_t count = 0;
-  Message first;
-  Time time{0};  ///< when the first one was sent
-};
-
 /// Violations of the protocol that do not end a test.
 struct Violations {
   std::vector<Silenced> silenced;
-  std::map<std::string, SpoofedSenders> spoofed_senders;  ///< by the node that sent them
+  /// The first message that each node sent with another's `src`. Maelstrom allows this.
+  std::map<std::string, Message> spoofed_senders;
 };
 
 /// Starts the nodes, sends `init`, and connects them to the network. The loop's run() throws

@@ -66,10 +66,8 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   for (const auto& [node, time, reason] : trial.violations.silenced)
     late_replies.add_strict_only(finding_kind::silenced, about_node(node, reason));
   CheckResult& spoofed_senders = checks["spoofed-senders"];
-  for (const auto& [node, spoofed] : trial.violations.spoofed_senders) {
-    const std::string text = fmt::format(
-        "sent {} messages with a spoofed `src`. The first, at {}, was {}", spoofed.count,
-        format_seconds((spoofed.time - trial.began).count()), abbreviate(dump_json(spoofed.first)));
+  for (const auto& [node, first] : trial.violations.spoofed_senders) {
+    const std::string text = "sent a message with a spoofed `src`: " + abbreviate(dump_json(first));
     spoofed_senders.add_strict_only("spoofed-senders", about_node(node, text));
   }
   const auto expect = [&](const char* name, std::optional<bool> holds, const char* otherwise) {

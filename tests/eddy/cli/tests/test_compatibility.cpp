@@ -81,7 +81,7 @@ const std::vector<Stranger>& strangers() {
       {"passes_on.py",
        echo_test + "--strict",
        invalid,
-       {"spoofed-senders: n0 sent ", " messages with a spoofed `src`"}},
+       {"spoofed-senders: n0 sent a message with a spoofed `src`"}},
       {"no_first_line", echo_test, valid},
       {"windows_line_ends.py", echo_test, refused, {"Windows line endings: sed -i"}},
       {"no_interpreter.py", echo_test, failed, {"is its #! line wrong"}},

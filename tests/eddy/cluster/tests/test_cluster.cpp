@@ -218,9 +218,7 @@ TEST_CASE("a node may send messages in the name of others, which is recorded") {
   nodes.run_for(1s);
   CHECK(nodes.log.back() == "n0 gets forwarded");
   CHECK(nodes.client_received == 1);
-  const SpoofedSenders& spoofed = nodes.cluster.violations().spoofed_senders.at("n1");
-  CHECK(spoofed.count == 2);
-  CHECK(spoofed.first.src == "c1");
+  CHECK(nodes.cluster.violations().spoofed_senders.at("n1").src == "c1");
 }
 
 TEST_CASE("after a reply to a client that has left, a node is ignored until its restart") {

@@ -185,7 +185,7 @@ TEST_CASE("a test is invalid if any part of its results is") {
     test.options.availability = 0.9;  // as in Maelstrom
   }
   SECTION("messages in the name of others, in a strict test") {
-    test.violations.spoofed_senders["n1"] = {7, {"c1", "n0", {{"type", "forwarded"}}}, 1s};
+    test.violations.spoofed_senders["n1"] = {"c1", "n0", {{"type", "forwarded"}}};
     CHECK(test.check().passed());
     test.options.strict = true;
   }
