@@ -184,13 +184,7 @@ Outcome::Status Outcome::status() const {
 std::string Outcome::reason() const {
   if (!error.empty()) return error.substr(0, error.find('\n'));
   if (explanations.empty()) return "";
-  const Explanation& first = explanations.front();
-  std::set<std::string> others;
-  for (const Explanation& each : explanations)
-    if (each.kind != first.kind) others.insert(each.kind);
-  const std::string text = format_explanation(first).front();
-  if (others.empty()) return text;
-  return fmt::format("{} Also: {}.", text, join(others, ", "));
+  return format_explanation(explanations.front()).front();
 }
 
 bool Outcome::fails_like(const Outcome& other) const {

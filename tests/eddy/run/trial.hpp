@@ -31,7 +31,7 @@ struct Outcome : Results {
   /// requires a fault during or shortly before each operation of a type that never succeeded. An
   /// explored trial's main phase counts as a fault.
   Status status() const;
-  /// Returns one line: the error, or the first explanation and the kinds of the others.
+  /// Returns one line: the error, or the first explanation.
   std::string reason() const;
   /// Whether the other trial has the same verdict and the same first anomaly or node failure.
   /// Only the workload's checker may find further anomalies, since one bug often causes several.
