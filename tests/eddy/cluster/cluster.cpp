@@ -77,8 +77,6 @@ void Cluster::set_init_timeout(Member& member) {
   loop_.cancel(member.init_timeout);
   member.init_timeout = loop_.after(10s, [&member] {
     std::string hint = "does it flush its output, and end each message with a newline?";
-    if (!member.host->has_read_all())
-      hint = "it has not read its standard input; the machine may be busy";
     if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1";
     member.host->fail(FailureKind::init_unanswered,
                       fmt::format("did not reply to init within 10 s\n  ({})", hint),

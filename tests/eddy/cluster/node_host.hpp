@@ -120,8 +120,6 @@ class NodeHost {
 
   virtual void deliver(const Message& message) = 0;
 
-  /// Whether the node has read all its input.
-  virtual bool has_read_all() const { return true; }
   /// Returns how many delivered messages are waiting for room in the node's input pipe.
   virtual std::size_t unread_messages() const { return 0; }
   /// Returns a warning to print after the node's name, or "".

@@ -26,7 +26,7 @@ class ProcessHost : public NodeHost {
   void pause() override;
   void resume() override;
   void deliver(const Message& message) override;
-  bool has_read_all() const override { return to_write_.empty() && bytes_in(input_fd_) == 0; }
+  bool has_read_all() const { return to_write_.empty() && bytes_in(input_fd_) == 0; }
   std::size_t unread_messages() const override { return unwritten_lines_; }
   std::string note() const override { return note_; }
 

@@ -24,12 +24,9 @@ class FakeHost : public NodeHost {
     events_.push_back(id_ + " gets " + message.type());
     if (message.type() == "init" && replies_) on_message_({id_, message.src, init_ok});
   }
-  bool has_read_all() const override { return has_read; }
 
   /// Sends the message as the node.
   void send(const Message& message) { on_message_(message); }
-
-  bool has_read = true;
 
  private:
   bool replies_;
@@ -94,10 +91,6 @@ TEST_CASE("a node that does not reply to init within ten seconds fails, with the
   CHECK(contains(failure, "does it flush"));
   CHECK(contains(failure, "with a newline"));
   CHECK(contains(failure, "its last words"));
-
-  TwoNodes slow(false);
-  slow.n1->has_read = false;
-  CHECK(contains(slow.failure(), "it has not read its standard input"));
 
   TwoNodes wrong(false);
   wrong.run_for(1s);
