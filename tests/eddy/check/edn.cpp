@@ -144,12 +144,8 @@ bool is_edn_history(std::string_view text) {
 std::string edn_to_jsonl(std::string_view edn_history) {
   std::string lines;
   std::size_t count = 0;
-  try {
-    EdnReader reader(edn_history);
-    while (!reader.at_end()) add_lines(reader.read(), count, lines);
-  } catch (const HistoryError& error) {
-    throw HistoryError(fmt::format("after {} ops: {}", count, error.what()));
-  }
+  EdnReader reader(edn_history);
+  while (!reader.at_end()) add_lines(reader.read(), count, lines);
   return lines;
 }
 

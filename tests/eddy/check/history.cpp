@@ -95,17 +95,10 @@ History read_history(const std::string& jsonl) {
   History history;
   std::istringstream lines(jsonl);
   for (std::string text; std::getline(lines, text);) {
-    const std::size_t line = history.size() + 1;
     try {
       history.push_back(op_from_json(parse_json(text)));
-    } catch (const JsonError& error) {
-      const std::size_t at = std::min(error.byte, text.size());
-      const std::string rest =
-          at == text.size() ? "the text ends here" : abbreviate(text.substr(at));
-      throw HistoryError(
-          fmt::format("line {}, column {}: {}: {}", line, at + 1, error.what(), rest));
-    } catch (const HistoryError& error) {
-      throw HistoryError(fmt::format("line {}: {}", line, error.what()));
+    } catch (const std::runtime_error& error) {  // JsonError or HistoryError
+      throw HistoryError(fmt::format("line {}: {}", history.size() + 1, error.what()));
     }
   }
   return history;

@@ -83,8 +83,7 @@ TEST_CASE("an EDN history is recognized by how it begins") {
     CHECK(!is_edn_history(other));
 }
 
-TEST_CASE("an EDN text that is not a history is refused with the number of the op") {
-  CHECK(history_error([] { edn_to_jsonl("{:f :read} :oh"); }) ==
-        "after 1 ops: an op must be a map, not \"oh\"");
-  CHECK(contains(history_error([] { edn_to_jsonl("{:f :read} {:f 1"); }), "after 1 ops: "));
+TEST_CASE("an EDN text that is not a history is refused") {
+  CHECK(history_error([] { edn_to_jsonl("{:f :read} :oh"); }) == "an op must be a map, not \"oh\"");
+  CHECK(contains(history_error([] { edn_to_jsonl("{:f :read} {:f 1"); }), " at byte "));
 }

@@ -47,7 +47,7 @@ TEST_CASE("a history is the same after writing and reading") {
 
 TEST_CASE("a malformed history is refused with line and field") {
   CHECK(reading_error(good_line + "\n") == "");
-  CHECK(contains(reading_error(good_line + "\n{"), "line 2, column 2: "));
+  CHECK(contains(reading_error(good_line + "\n{"), "line 2: not valid JSON"));
   CHECK(contains(reading_error("7"), "line 1: not a JSON object"));
   for (const std::string field : {"index", "time", "type", "process", "f"}) {
     Json op = Json::parse(good_line);

@@ -95,8 +95,8 @@ TEST_CASE("input that is no history is refused with its place") {
     return eddy.output();
   };
   CHECK(contains(error("-w echo no/such/file", ""), "no/such/file"));
-  CHECK(contains(error("-w echo", "Dear reader,\n"), "standard input: line 1, column 1: "));
-  CHECK(contains(error("-w unique-ids", ids({1, 2}) + "{\"index\": \n"), "line 5, column 11: "));
+  CHECK(contains(error("-w echo", "Dear reader,\n"), "standard input: line 1: "));
+  CHECK(contains(error("-w unique-ids", ids({1, 2}) + "{\"index\": \n"), "line 5: "));
   CHECK(contains(error("-w echo", std::string(1'000'000, '[')), "line 1"));
   const Script no_list = Script().read(0, Json::array()).read(0, 5);
   CHECK(contains(error("-w broadcast", text_of(no_list)), "op 3 (ok read, process 0): "));
