@@ -312,12 +312,9 @@ class ScheduleDriver : public TrialDriver {
     }
     const Choice& choice = schedule_[made];
     if (choice.point != number) return std::nullopt;
-    if (!contains(offered, choice.deviation)) {
-      Strings names;
-      for (const Deviation deviation : offered) names.push_back(to_string(deviation));
-      throw UsageError(fmt::format("--schedule: before {}, '{}' is not possible; choose from {}",
-                                   event, to_string(choice.deviation), join(names, ", ")));
-    }
+    require(contains(offered, choice.deviation),
+            fmt::format("--schedule: before {}, '{}' is not possible", event,
+                        to_string(choice.deviation)));
     log_.deviations.push_back(
         describe(choice.deviation, event, node, test_.fault_duration, test_.sees_timers()));
     return choice.deviation;
