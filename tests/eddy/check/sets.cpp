@@ -204,10 +204,6 @@ CheckResult check_set_full(const History& history, const std::string& add) {
   return result;
 }
 
-CheckResult check_broadcast(const History& history, const CheckOptions&) {
-  return check_set_full(history, "broadcast");
-}
-
 CheckResult check_g_set(const History& history, const CheckOptions&) {
   // Maelstrom's checker sorts the elements, and fails if two cannot be ordered, such as 1 and 1.0.
   auto is_less = [](const Json& a, const Json& b) {
@@ -268,7 +264,7 @@ std::vector<KeyedElement> set_elements(const Op& op) {
 Checker broadcast_checker() {
   return {.name = "broadcast",
           .operations = {"broadcast"},
-          .check = check_broadcast,
+          .check = [](const History& ops, const auto&) { return check_set_full(ops, "broadcast"); },
           .elements_of = set_elements,
           .check_propagation = check_value_propagation};
 }

@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/latency.hpp"

@@ -91,28 +91,6 @@ ScriptedOperation parse_operation(const Test& test, const std::string& text, Tur
   return operation;
 }
 
-ClientScript parse_operations(const Test& test, const std::string& text) {
-  ClientScript script;
-  Turns turns;
-  Time wait{0};
-  for (const std::string& line : split(text, ';')) {
-    if (trim(line).empty()) continue;
-    std::istringstream words(line);
-    std::string word;
-    std::int64_t ms = 0;
-    if (words >> word >> ms && word == "wait" && ms >= 0 && (words >> std::ws).eof()) {
-      wait += std::chrono::milliseconds(ms);
-      continue;
-    }
-    script.push_back(parse_operation(test, trim(line), turns));
-    script.back().wait = wait;
-    wait = Time(0);
-  }
-  require(!script.empty(), "the script has no operations");
-  if (!test.spec->checker.is_custom) check_script(test, script);
-  return script;
-}
-
 }  // namespace
 
 ClientScript generate_script(const Test& test, std::size_t count) {
@@ -142,14 +120,30 @@ ClientScript example_script(Test test) {
   return example;
 }
 
-ClientScript parse_script(const Test& test, const std::string& text) {
-  try {
-    return parse_operations(test, text);
-  } catch (const UsageError& error) {
-    throw UsageError(fmt::format("--script: {}\nAn example for {}: --script {}", error.what(),
-                                 test.spec->checker.name,
-                                 shell_quote(to_string(test, example_script(test)))));
+ClientScript parse_script(const Test& test, const std::string& text) try {
+  ClientScript script;
+  Turns turns;
+  Time wait{0};
+  for (const std::string& line : split(text, ';')) {
+    if (trim(line).empty()) continue;
+    std::istringstream words(line);
+    std::string word;
+    std::int64_t ms = 0;
+    if (words >> word >> ms && word == "wait" && ms >= 0 && (words >> std::ws).eof()) {
+      wait += std::chrono::milliseconds(ms);
+      continue;
+    }
+    script.push_back(parse_operation(test, trim(line), turns));
+    script.back().wait = wait;
+    wait = Time(0);
   }
+  require(!script.empty(), "the script has no operations");
+  if (!test.spec->checker.is_custom) check_script(test, script);
+  return script;
+} catch (const UsageError& error) {
+  throw UsageError(fmt::format("--script: {}\nAn example for {}: --script {}", error.what(),
+                               test.spec->checker.name,
+                               shell_quote(to_string(test, example_script(test)))));
 }
 
 std::string to_string(const Test& test, const ClientScript& script) {
