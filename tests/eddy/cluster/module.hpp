@@ -6,12 +6,31 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "glomers/program.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/cluster/module_state.hpp"
 
 namespace eddy {
+
+/// A module's global state, which simulated nodes would share if it were loaded only once.
+struct ModuleState {
+  /// The ways to isolate a node from the others, cheapest first.
+  enum class Needs {
+    nothing,
+    own_copy,    ///< of the module, for its static variables
+    own_process  ///< for state that a copy does not separate: thread_local, rand(), files
+  };
+
+  Needs needs = Needs::nothing;
+  std::string reason = {};  ///< for the user: "uses `rand`"
+};
+
+/// Reads the symbol table of a module, given the contents of its file: 64-bit ELF or Mach-O. A
+/// symbol does not show whether a variable ever changes, so every variable in writable memory
+/// counts, unless it is in a namespace `shared_by_nodes`. A module whose symbols are missing or
+/// cannot be read needs its own copy.
+ModuleState analyze_module(std::string_view file);
 
 struct Module {
   std::string contents;  ///< of its file

@@ -1,4 +1,4 @@
-#include "tests/eddy/cluster/module_state.hpp"
+// Finds a module's global state in its symbol table.
 
 #include <cxxabi.h>
 
@@ -8,7 +8,7 @@
 #include <memory>
 #include <stdexcept>
 
-#include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/module.hpp"
 
 namespace eddy {
 namespace {
