@@ -96,13 +96,9 @@ const glomers::Install& load_application(const std::string& bin, const Strings& 
   if (loaded.contains(key)) return loaded.at(key);
 
   const Module* const found = find_module(bin);
-  if (!found && fs::exists(module_path(bin)))
-    throw std::invalid_argument(
-        "a single-file eddy cannot load modules: name a program with --bin");
   if (!found)
     throw std::invalid_argument(
-        fmt::format("{} was not built with glomers_node() (CMake): there is no {} beside it", bin,
-                    module_path(bin)));
+        bin + " has no module that this eddy can load: name a program with --bin");
   if (!found->program)
     throw std::invalid_argument(
         fmt::format("cannot simulate {}: {}", module_path(bin), found->error));

@@ -64,8 +64,7 @@ TEST_CASE("a program without a module cannot be loaded") {
   const ModuleDirectory directory;
   std::ofstream(directory.path / "node.py") << "#!/usr/bin/env python3\n";
   const std::string text = loading_error(directory.path / "node.py");
-  CHECK(contains(text, "no " + (directory.path / "node.py.so").string() + " beside it"));
-  CHECK(contains(text, "glomers_node()"));
+  CHECK(contains(text, "node.py has no module that this eddy can load"));
   CHECK_FALSE(find_module(directory.path / "node.py"));
 }
 
