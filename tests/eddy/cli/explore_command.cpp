@@ -100,13 +100,15 @@ int explore_command(const Arguments& args) {
   const std::vector<Flag> own = {
       with_choices({"nemesis", "FAULT,...", &options.faults, "faults that schedules may contain"},
                    fault_names(explorable_faults())),
-      {"seed", "N", &options.seed, "seed for the script and the nodes", 0, 0x1p64},
+      {"seed", "N", &options.seed, "seed for the script and the nodes (default: 0)", 0, 0x1p64},
       {"operations", "N", &operations, "number of operations to generate", 1, 1000},
       {"script", "SCRIPT", &script, "operations to run instead: 'n0 add 1; wait 500; n1 read'"},
-      {"deviations", "N", &limits.deviations, "maximum number of deviations per schedule"},
+      {"deviations", "N", &limits.deviations,
+       "maximum number of faults or timing changes in one run"},
       {"window", "MS", &window_ms, "period in which deviations may occur", 1, 1e6},
       {"long-fault", "MS", &long_fault_ms, "duration of each fault", 1, 1e6},
-      {"schedule", "SCHEDULE", &schedule, "run and show only this: 12:lost,31:killed, or regular"},
+      {"schedule", "SCHEDULE", &schedule,
+       "replay one schedule, such as 12:lost,31:killed; `regular` has no deviations"},
       store_flag(store)};
   const auto given = args.parse({shared, own});
 

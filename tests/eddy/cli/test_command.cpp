@@ -176,7 +176,8 @@ int fuzz_command(const Arguments& args) {
                                    join(default_fuzz_faults, ", ") + ". Values";
   const std::vector<Flag> own = {
       with_choices({"nemesis", "FAULT,...", &named, nemesis_help}, faults),
-      {"time", "SECONDS", &limits.time_s, "time to search; --seeds disables the default", 0.001},
+      {"time", "SECONDS", &limits.time_s,
+       "stop after this time (no limit if only --seeds is given)", 0.001},
       {"seeds", "N", &limits.seeds, "stop after this many tests", 1},
       {"seed", "N", &options.seed, "seed of the first test (default: random)", 0, 0x1p63},
       {"node-count", "N", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
