@@ -31,12 +31,12 @@ struct PlainTxn {
   std::int64_t process = 0;
   std::size_t begin = 0;
   std::size_t end = 0;  ///< 0 if it never ended
-  OpType outcome = OpType::invoke;
+  OpType result = OpType::invoke;
   std::set<Version> reads;                              ///< what it saw of others' writes
   std::set<Version> writes;                             ///< what others can see
   std::vector<std::pair<int, std::vector<int>>> lists;  ///< that it read, by key
 
-  bool ok() const { return outcome == OpType::ok; }
+  bool ok() const { return result == OpType::ok; }
 };
 
 bool intersect(const std::set<Version>& a, const std::set<Version>& b) {
@@ -57,7 +57,7 @@ class ReferenceChecker {
       }
       PlainTxn& txn = txns_[open.at(op.process)];
       if (op.type != OpType::invoke) txn.end = i;
-      txn.outcome = op.type;
+      txn.result = op.type;
       if (has_lists)
         read_list_ops(op, txn);
       else
@@ -159,10 +159,10 @@ class ReferenceChecker {
 
   Edge edge(CycleClass kind, const PlainTxn& a, const PlainTxn& b) const {
     for (const PlainTxn* txn : {&a, &b})
-      if (!txn->ok() && !(has_lists_ && txn->outcome == OpType::info)) return Edge::none;
+      if (!txn->ok() && !(has_lists_ && txn->result == OpType::info)) return Edge::none;
     const bool is_before = a.ok() && a.end < b.begin;
-    if ((kind.order == Order::realtime && is_before) ||
-        (kind.order == Order::process && is_before && b.ok() && a.process == b.process) ||
+    if ((kind.order == ExtraEdges::realtime && is_before) ||
+        (kind.order == ExtraEdges::process && is_before && b.ok() && a.process == b.process) ||
         some_follows(a.writes, b.writes) ||
         (kind.phenomenon >= Phenomenon::g1c && intersect(a.writes, b.reads)))
       return Edge::other;
@@ -203,7 +203,7 @@ class ReferenceChecker {
       for (std::size_t j = 0; j < n; ++j) {
         const PlainTxn& a = txns_[i];
         const PlainTxn& b = txns_[j];
-        if (i == j || a.outcome == OpType::fail || b.outcome == OpType::fail) continue;
+        if (i == j || a.result == OpType::fail || b.result == OpType::fail) continue;
         before[i][j] = (a.process == b.process && a.begin < b.begin) ||
                        intersect(a.writes, b.reads) || has_element_of(b, a);
       }
@@ -257,7 +257,7 @@ class ReferenceChecker {
       for (const Version& read : txns_[reader].reads) {
         std::optional<std::size_t> writer;
         for (std::size_t i = 0; i < txns_.size(); ++i)
-          if (txns_[i].outcome != OpType::fail && txns_[i].writes.contains(read)) writer = i;
+          if (txns_[i].result != OpType::fail && txns_[i].writes.contains(read)) writer = i;
         if (read.second != initial && !writer) continue;  // a dirty read
         for (std::size_t i = 0; i < txns_.size(); ++i)
           for (const Version& other : txns_[i].writes)
@@ -276,7 +276,7 @@ class ReferenceChecker {
 // Random histories. -------------------------------------------------------------------------------
 
 struct DrawnTxn {
-  OpType outcome = OpType::ok;  ///< invoke if it never ends
+  OpType result = OpType::ok;  ///< invoke if it never ends
   Json invoked = Json::array();
   Json completed = {};
 };
@@ -291,7 +291,7 @@ std::vector<DrawnTxn> draw_txns(bool has_lists, Random& random) {
   int last_value = 0;
   for (DrawnTxn& txn : txns) {
     if (random.chance(0.2))
-      txn.outcome = std::array{OpType::info, OpType::fail, OpType::invoke}[random.below(3)];
+      txn.result = std::array{OpType::info, OpType::fail, OpType::invoke}[random.below(3)];
     for (std::size_t left = 1 + random.below(3); left > 0; --left) {
       const std::size_t key = random.below(key_count);
       const bool is_write = random.chance(0.5);
@@ -299,7 +299,7 @@ std::vector<DrawnTxn> draw_txns(bool has_lists, Random& random) {
       if (!is_write || random.chance(0.5)) txn.invoked.push_back({"r", key, nullptr});
       if (!is_write) continue;
       txn.invoked.push_back({has_lists ? "append" : "w", key, ++last_value});
-      if (txn.outcome != OpType::fail) written[key].push_back(last_value);
+      if (txn.result != OpType::fail) written[key].push_back(last_value);
     }
   }
   for (std::vector<int>& values : written)
@@ -312,8 +312,8 @@ std::vector<DrawnTxn> draw_txns(bool has_lists, Random& random) {
       const std::size_t key = micro_op[1];
       const std::vector<int>& values = written[key];
       if (micro_op[0] != "r") {
-        if (txn.outcome != OpType::fail) ++lengths[key];
-      } else if (txn.outcome == OpType::ok) {
+        if (txn.result != OpType::fail) ++lengths[key];
+      } else if (txn.result == OpType::ok) {
         const std::size_t seen =
             random.chance(disorder) ? random.below(values.size() + 1) : lengths[key];
         if (has_lists)
@@ -354,8 +354,8 @@ History draw_history(const std::vector<DrawnTxn>& txns, Random& random) {
     } else if (client.running) {
       const DrawnTxn& txn = *std::exchange(client.running, nullptr);
       ++ended;
-      if (txn.outcome != OpType::invoke) add(client, txn.outcome, txn.completed);
-      if (txn.outcome == OpType::invoke || txn.outcome == OpType::info)
+      if (txn.result != OpType::invoke) add(client, txn.result, txn.completed);
+      if (txn.result == OpType::invoke || txn.result == OpType::info)
         client.process = next_process++;
     }
   }

@@ -71,11 +71,11 @@ std::string sweep(Hunt hunt) {
   for (hunt.test.seed = 1; hunt.test.seed <= hunt.seeds; ++hunt.test.seed) {
     const eddy::Trial trial = eddy::run_trial(
         eddy::SeedTests{eddy::resolve(hunt.test), hunt.kind}.test_for_seed(hunt.test.seed));
-    const eddy::Outcome& results = trial.outcome;
+    const eddy::TrialResult& results = trial.result;
     std::set<std::string> anomalies = results.anomalies();
     if (trial.traffic.messages_per_operation() > hunt.max_messages) anomalies.insert("messages");
     if (trial.traffic.bytes_per_operation() > hunt.max_bytes) anomalies.insert("bytes");
-    if (anomalies.empty() || results.status() == eddy::Outcome::Status::inconclusive) continue;
+    if (anomalies.empty() || results.status() == eddy::TrialResult::Status::inconclusive) continue;
     return "seed " + std::to_string(hunt.test.seed) + ": " + eddy::join(anomalies, ", ");
   }
   return "";

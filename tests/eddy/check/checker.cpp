@@ -43,7 +43,7 @@ const Checker& find_checker(const std::string& workload) {
 void require_workload(const Checker& checker, const History& history) {
   const Op* foreign = nullptr;
   for (const Op& op : history) {
-    if (checker.operations.empty() || contains(checker.operations, op.f)) return;
+    if (checker.operation_names.empty() || contains(checker.operation_names, op.f)) return;
     if (op.process != nemesis_process && op.f != "read") foreign = &op;
   }
   if (foreign)
@@ -52,7 +52,7 @@ void require_workload(const Checker& checker, const History& history) {
 }
 
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options) {
-  const std::vector<Operation> completed = completed_ops(history);  // may throw HistoryError
+  const std::vector<Operation> completed = completed_operations(history);  // may throw HistoryError
   CheckResult result;
   try {
     result = checker.check(history, options);
@@ -86,7 +86,8 @@ int compare_values(const Json& a, const Json& b) {
   }
   if (is_integer(a) && is_integer(b) && (is_long_integer(a) || is_long_integer(b)))
     return compare_integers(a, b);
-  const bool same_type = (a.is_number() && b.is_number()) || (is_text(a) && is_text(b)) ||
+  const bool same_type = (a.is_number() && b.is_number()) ||
+                         (is_real_string(a) && is_real_string(b)) ||
                          (a.is_boolean() && b.is_boolean());
   if (!same_type)
     throw UncheckableHistory("not-comparable", Sentence("{} and {} cannot be compared", a, b));

@@ -53,7 +53,7 @@ struct Checker {
   std::string name;  ///< the workload's name
 
   /// The workload's operation names other than `read`, for require_workload(). Empty: accept any.
-  Strings operations = {};
+  Strings operation_names = {};
   /// Operations that only set up a client. They do not count as final reads.
   Strings client_operations = {};
   /// The operation that restarts a client, and so never succeeds.
@@ -91,7 +91,7 @@ Strings workload_names();
 const Checker& find_checker(const std::string& workload);
 
 /// Throws HistoryError if the history has operations other than reads, but none of
-/// Checker::operations. The checker would ignore them, and might call the history valid.
+/// Checker::operation_names. The checker would ignore them, and might call the history valid.
 void require_workload(const Checker& checker, const History& history);
 
 /// Runs the checker, and also reports replies that do not match their requests. The built-in

@@ -92,8 +92,8 @@ void check_all_reads(const History& history, CheckResult& result) {
   std::int64_t last_kill = INT64_MIN;              // its index
   for (const auto& [op, partner] : pair_ops(history)) {
     if (op.process == nemesis_process) {
-      const FaultKind* const fault = fault_begun_by(op);
-      if (!fault || !fault->has(FaultKind::kills)) continue;
+      const FaultSpec* const fault = fault_begun_by(op);
+      if (!fault || !fault->has(FaultSpec::kills)) continue;
       last_read.clear();  // a node that has lost its memory may lag behind for a while
       last_kill = op.index;
     } else if (op.f == "add" && is_int64(op.value)) {
@@ -171,10 +171,10 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
 }
 
 /// The final reads of a counter must be equal.
-void check_final_sums(const CrashHistory& reads, CheckResult& result) {
-  for (const auto& [node, ops] : reads.by_node) {
+void check_final_sums(const CrashHistory& history, CheckResult& result) {
+  for (const auto& [node, ops] : history.by_node) {
     const Op& read = *ops.back();
-    const Op& first = *reads.by_node.begin()->second.back();
+    const Op& first = *history.by_node.begin()->second.back();
     if (read.value != first.value)
       result.add("diverged", Sentence("{} read {} at the end, but {} read {}.", client_of(read),
                                       read.value, client_of(first), first.value));
@@ -182,13 +182,13 @@ void check_final_sums(const CrashHistory& reads, CheckResult& result) {
 }
 
 /// If the counter only grows, its final reads must also be at least as high as every earlier read.
-void check_final_growing_sums(const CrashHistory& reads, CheckResult& result) {
-  check_final_sums(reads, result);
+void check_final_growing_sums(const CrashHistory& history, CheckResult& result) {
+  check_final_sums(history, result);
   const Op* highest = nullptr;
-  for (const auto& [invocation, completion] : reads.main_phase)
+  for (const auto& [invocation, completion] : history.main_phase)
     if (completion.f == "read" && (!highest || completion.value > highest->value))
       highest = &completion;
-  for (const auto& [node, ops] : reads.by_node)
+  for (const auto& [node, ops] : history.by_node)
     if (const Op& read = *ops.back(); highest && read.value < highest->value)
       result.add(finding_kind::lost,
                  Sentence("{} read {} at the end, although {} had read {} at {}.", client_of(read),
@@ -200,7 +200,7 @@ void check_final_growing_sums(const CrashHistory& reads, CheckResult& result) {
 CheckResult check_sum_propagation(const History& history, const NetworkInfo& network) {
   StaleReads stale(history, network, 5s, 5s);
   std::map<std::int64_t, std::int64_t> reached_ns = {{0, 0}};  // when the adds reached each sum
-  for (const auto& [invocation, completion] : completed_ops(history)) {
+  for (const auto& [invocation, completion] : completed_operations(history)) {
     if (completion.type != OpType::ok) continue;
     const std::int64_t sum = reached_ns.rbegin()->first;
     if (completion.f == "add")
@@ -219,7 +219,7 @@ CheckResult check_sum_propagation(const History& history, const NetworkInfo& net
 
 Checker g_counter_checker() {
   return {.name = "g-counter",
-          .operations = {"add"},
+          .operation_names = {"add"},
           .check = check_counter,
           .check_after_crashes = check_final_growing_sums,
           .check_propagation = check_sum_propagation};
@@ -227,7 +227,7 @@ Checker g_counter_checker() {
 
 Checker pn_counter_checker() {
   return {.name = "pn-counter",
-          .operations = {"add"},
+          .operation_names = {"add"},
           .check = check_counter,
           .check_after_crashes = check_final_sums};
 }

@@ -9,20 +9,21 @@ namespace eddy {
 namespace {
 
 /// Sets, logs and lists: each node must return every element that was acknowledged or read earlier.
-void check_final_elements(const Checker& checker, const CrashHistory& reads, CheckResult& result) {
+void check_final_elements(const Checker& checker, const CrashHistory& history,
+                          CheckResult& result) {
   struct Collection {
     Interner elements;
     /// By element: the first operation that showed it, and whether that was a read.
     std::vector<std::pair<const Op*, bool>> proofs;
   };
   std::map<Json, Collection> collections;  // by key
-  for (const auto& [invocation, completion] : reads.main_phase)
+  for (const auto& [invocation, completion] : history.main_phase)
     for (const auto& [key, element, was_read] : checker.elements_of(completion)) {
       Collection& collection = collections[key];
       if (collection.elements.intern(element) == collection.proofs.size())
         collection.proofs.emplace_back(&completion, was_read);
     }
-  for (const auto& [node, ops] : reads.by_node) {
+  for (const auto& [node, ops] : history.by_node) {
     std::map<Json, std::set<std::size_t>> found;  // by key
     for (const Op* op : ops)
       for (const auto& [key, element, was_read] : checker.elements_of(*op))
@@ -47,9 +48,9 @@ void check_final_elements(const Checker& checker, const CrashHistory& reads, Che
 History history_of_survivors(History history) {
   std::map<std::string, std::int64_t> last_crash_ns;  // by node
   for (const FaultSpan& fault : fault_spans(history))
-    if (fault.kind->has(FaultKind::kills))
+    if (fault.spec->has(FaultSpec::kills))
       for (const auto& [node, effect] : fault.effects) last_crash_ns[node] = fault.began_ns;
-  for (const Operation& pair : completed_ops(history)) {
+  for (const Operation& pair : completed_operations(history)) {
     Op& invocation = history[&pair.invocation - history.data()];
     Op& op = history[&pair.completion - history.data()];
     const auto crash = last_crash_ns.find(op.node);
@@ -66,24 +67,24 @@ History history_of_survivors(History history) {
 
 CheckResult check_crash_tolerance(const Checker& checker, const History& history,
                                   std::int64_t first_final) {
-  CrashHistory reads;
-  for (const Operation& op : completed_ops(history)) {
+  CrashHistory crashes;
+  for (const Operation& op : completed_operations(history)) {
     const Op& completion = op.completion;
     if (op.invocation.index < first_final) {
-      if (completion.type == OpType::ok) reads.main_phase.push_back(op);
+      if (completion.type == OpType::ok) crashes.main_phase.push_back(op);
     } else if (!contains(checker.client_operations, completion.f)) {
       if (completion.type == OpType::ok)
-        reads.by_node[completion.node].push_back(&completion);
+        crashes.by_node[completion.node].push_back(&completion);
       else
-        reads.failed.push_back(&completion);
+        crashes.failed.push_back(&completion);
     }
   }
   CheckResult result;
-  if (checker.elements_of) check_final_elements(checker, reads, result);
-  if (checker.check_after_crashes) checker.check_after_crashes(reads, result);
+  if (checker.elements_of) check_final_elements(checker, crashes, result);
+  if (checker.check_after_crashes) checker.check_after_crashes(crashes, result);
   if (result.verdict() != Verdict::valid) return result;
-  for (const Op* op : reads.failed) {
-    if (!op->is_missing_key() && !reads.by_node.contains(op->node))
+  for (const Op* op : crashes.failed) {
+    if (!op->is_missing_key() && !crashes.by_node.contains(op->node))
       result.add(
           "survivor-unavailable",
           Sentence("{} survived, but completed no final operation: the {} of {} ended with {}.",

@@ -53,7 +53,7 @@ void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
 /// Every echo that completed as ok or fail must have returned what was sent.
 CheckResult check_echo(const History& history, const CheckOptions&) {
   CheckResult result;
-  for (const auto& [request, reply] : completed_ops(history)) {
+  for (const auto& [request, reply] : completed_operations(history)) {
     if (reply.type == OpType::info) continue;
     const Json echoed = reply.value.is_object() ? reply.value.value("echo", Json()) : Json();
     if (same_value(request.value, echoed)) continue;
@@ -105,11 +105,11 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
 }  // namespace
 
 Checker echo_checker() {
-  return {.name = "echo", .operations = {"echo"}, .check = check_echo};
+  return {.name = "echo", .operation_names = {"echo"}, .check = check_echo};
 }
 
 Checker unique_ids_checker() {
-  return {.name = "unique-ids", .operations = {"generate"}, .check = check_unique_ids};
+  return {.name = "unique-ids", .operation_names = {"generate"}, .check = check_unique_ids};
 }
 
 }  // namespace eddy

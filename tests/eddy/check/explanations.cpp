@@ -39,7 +39,7 @@ int rank_of(const Explanation& each) {
   static const Strings causes = {finding_kind::mismatched_reply, finding_kind::silenced,
                                  malformed_reply};
   if (each.source == causes_source || contains(causes, each.kind)) return 0;
-  return each.details.symptom == Symptom::unwritten_value ? 1 : 2;
+  return each.subject.symptom == Symptom::unwritten_value ? 1 : 2;
 }
 
 /// Returns the findings to explain, most relevant first.
@@ -50,7 +50,7 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
       for (const Finding& finding : findings) {
         // Possible causes are shown even without --strict.
         const bool is_cause = source == causes_source || kind == finding_kind::mismatched_reply ||
-                              finding.details.symptom == Symptom::unwritten_value;
+                              finding.subject.symptom == Symptom::unwritten_value;
         if (is_cause || !finding.is_strict_only()) all.push_back({finding, source});
       }
   };
@@ -71,11 +71,11 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
 /// Describes the faults that affected the operations' nodes, from the first invocation to the last
 /// completion: "n2 was cut off from n0 n1 from 0.500 s to 4.000 s."
 std::string describe_faults(const std::vector<FaultSpan>& faults,
-                            const std::vector<Operation>& ops) {
+                            const std::vector<Operation>& operations) {
   std::int64_t begin_ns = std::numeric_limits<std::int64_t>::max();
   std::int64_t end_ns = 0;
   std::set<std::string> nodes;
-  for (const auto& [invocation, completion] : ops) {
+  for (const auto& [invocation, completion] : operations) {
     begin_ns = std::min(begin_ns, invocation.time_ns);
     end_ns = std::max(end_ns, completion.time_ns);
     if (!invocation.node.empty()) nodes.insert(invocation.node);
@@ -123,21 +123,23 @@ std::vector<Explanation> explain(const History& history, const Results& results)
   const std::vector<OpAndPartner> pairs = pair_ops(history);
   const std::vector<FaultSpan> faults = fault_spans(history);
   for (Explanation each : findings) {
-    std::vector<Operation> ops;
-    for (const std::int64_t index : std::set(each.operations.begin(), each.operations.end())) {
+    std::vector<Operation> operations;
+    for (const std::int64_t index : std::set(each.op_indices.begin(), each.op_indices.end())) {
       const auto& [op, partner] = pairs[find_op(history, index) - history.data()];
       const Op& other = partner ? *partner : op;
-      ops.push_back(op.type == OpType::invoke ? Operation{op, other} : Operation{other, op});
-      if (ops.size() <= max_evidence)
-        each.evidence.push_back(format_seconds(op.time_ns) + ": " + describe_operation(ops.back()));
+      operations.push_back(op.type == OpType::invoke ? Operation{op, other} : Operation{other, op});
+      if (operations.size() <= max_evidence)
+        each.evidence.push_back(format_seconds(op.time_ns) + ": " +
+                                describe_operation(operations.back()));
     }
-    if (ops.size() > max_evidence)
-      each.evidence.push_back(fmt::format("and {} more operations", ops.size() - max_evidence));
-    each.active_faults = describe_faults(faults, ops);
+    if (operations.size() > max_evidence)
+      each.evidence.push_back(
+          fmt::format("and {} more operations", operations.size() - max_evidence));
+    each.active_faults = describe_faults(faults, operations);
 
     const auto known = std::ranges::find_if(explanations, [&](const Explanation& other) {
       return other.source == each.source && other.kind == each.kind && other.nodes == each.nodes &&
-             other.operations.size() == each.operations.size() &&
+             other.op_indices.size() == each.op_indices.size() &&
              other.active_faults == each.active_faults;
     });
     if (known == explanations.end())

@@ -25,75 +25,75 @@ Effects effects_of_cut(const Json& value, const char* suffix) {
 }
 
 /// `value` describes the fault: a cut, a probability, or the affected nodes as a list or as keys.
-Effects effects_of(const FaultKind& kind, const Json& value) {
-  if (kind.effect.empty())
-    return effects_of_cut(value, kind.id == FaultId::stall ? " (stalled)" : "");
-  if (value.is_number() || kind.id == FaultId::services) return {{"", kind.effect}};
+Effects effects_of(const FaultSpec& spec, const Json& value) {
+  if (spec.effect.empty())
+    return effects_of_cut(value, spec.kind == FaultKind::stall ? " (stalled)" : "");
+  if (value.is_number() || spec.kind == FaultKind::services) return {{"", spec.effect}};
   Effects effects;
   for (const auto& [key, item] : value.items())
     if (value.is_object() || item.is_string())
-      effects[value.is_object() ? key : item.get<std::string>()] = kind.effect;
+      effects[value.is_object() ? key : item.get<std::string>()] = spec.effect;
   return effects;
 }
 
-/// In the order of FaultId.
-const std::vector<FaultKind>& fault_kinds() {
-  using enum FaultKind::Trait;
-  static const std::vector<FaultKind> kinds = {
-      {FaultId::partition, "partition", "", between_nodes},
-      {FaultId::one_way, "one-way", "", between_nodes},
-      {FaultId::stall, "stall", "", between_nodes},
-      {FaultId::loss, "loss", "on links that lose messages"},
-      {FaultId::duplicate, "duplicate", "on links that duplicate messages", between_nodes},
-      {FaultId::reorder, "reorder", "on links that reorder messages"},
-      {FaultId::hold, "hold", "on links that hold back messages", between_nodes},
-      {FaultId::slow, "slow", "on slow links"},
-      {FaultId::services, "services", "using faulty services"},
-      {FaultId::pause, "pause", "paused", stops, "pause", "resume"},
-      {FaultId::kill, "kill", "dead", stops | kills, "kill", "start"},
-      {FaultId::skew, "skew", "on a skewed clock", simulated},
-      {FaultId::power_failure, "power-failure", "without power",
-       stops | kills | loses_unsynced | simulated},
-      {FaultId::crash_stop, "crash-stop", "dead", stops | kills | permanent, "crash-stop"}};
-  return kinds;
+/// In the order of FaultKind.
+const std::vector<FaultSpec>& fault_specs() {
+  using enum FaultSpec::Trait;
+  static const std::vector<FaultSpec> specs = {
+      {FaultKind::partition, "partition", "", between_nodes},
+      {FaultKind::one_way, "one-way", "", between_nodes},
+      {FaultKind::stall, "stall", "", between_nodes},
+      {FaultKind::loss, "loss", "on links that lose messages"},
+      {FaultKind::duplicate, "duplicate", "on links that duplicate messages", between_nodes},
+      {FaultKind::reorder, "reorder", "on links that reorder messages"},
+      {FaultKind::hold, "hold", "on links that hold back messages", between_nodes},
+      {FaultKind::slow, "slow", "on slow links"},
+      {FaultKind::services, "services", "using faulty services"},
+      {FaultKind::pause, "pause", "paused", stops, "pause", "resume"},
+      {FaultKind::kill, "kill", "dead", stops | kills, "kill", "start"},
+      {FaultKind::skew, "skew", "on a skewed clock", needs_virtual_time},
+      {FaultKind::power_failure, "power-failure", "without power",
+       stops | kills | loses_unsynced | needs_virtual_time},
+      {FaultKind::crash_stop, "crash-stop", "dead", stops | kills | permanent, "crash-stop"}};
+  return specs;
 }
 
 }  // namespace
 
-const FaultKind& fault_kind(FaultId id) {
-  return fault_kinds()[static_cast<std::size_t>(id)];
+const FaultSpec& fault_spec(FaultKind kind) {
+  return fault_specs()[static_cast<std::size_t>(kind)];
 }
 
-Faults all_faults() {
-  Faults faults;
-  for (const FaultKind& kind : fault_kinds()) faults.push_back(kind.id);
+FaultKinds all_faults() {
+  FaultKinds faults;
+  for (const FaultSpec& spec : fault_specs()) faults.push_back(spec.kind);
   return faults;
 }
 
-Strings fault_names(const Faults& faults) {
+Strings fault_names(const FaultKinds& faults) {
   Strings names;
-  for (const FaultId id : faults) names.push_back(fault_kind(id).name);
+  for (const FaultKind kind : faults) names.push_back(fault_spec(kind).name);
   return names;
 }
 
-Faults faults_named(const Strings& names) {
-  Faults faults;
+FaultKinds faults_named(const Strings& names) {
+  FaultKinds faults;
   for (const std::string& name : names) {
-    const auto kind = std::ranges::find(fault_kinds(), name, &FaultKind::name);
-    if (kind == fault_kinds().end()) throw std::invalid_argument("no fault '" + name + "'");
-    faults.push_back(kind->id);
+    const auto spec = std::ranges::find(fault_specs(), name, &FaultSpec::name);
+    if (spec == fault_specs().end()) throw std::invalid_argument("no fault '" + name + "'");
+    faults.push_back(spec->kind);
   }
   return faults;
 }
 
-const FaultKind* fault_begun_by(const Op& op) {
-  for (const FaultKind& kind : fault_kinds())
-    if (kind.begin_f == op.f) return &kind;
+const FaultSpec* fault_begun_by(const Op& op) {
+  for (const FaultSpec& spec : fault_specs())
+    if (spec.begin_f == op.f) return &spec;
   return nullptr;
 }
 
-Faults faults_with(FaultKind::Trait trait, Faults faults) {
-  std::erase_if(faults, [&](FaultId id) { return !fault_kind(id).has(trait); });
+FaultKinds faults_with(FaultSpec::Trait trait, FaultKinds faults) {
+  std::erase_if(faults, [&](FaultKind kind) { return !fault_spec(kind).has(trait); });
   return faults;
 }
 
@@ -104,26 +104,26 @@ std::string FaultSpan::effect_on(const std::string& node) const {
 
 std::vector<FaultSpan> fault_spans(const History& history) {
   std::vector<FaultSpan> spans;
-  std::map<std::string, std::size_t> open;  // by FaultKind::end_f
+  std::map<std::string, std::size_t> open;  // by FaultSpec::end_f
   for (const Op& op : history) {
     if (op.process != nemesis_process) continue;
     if (const auto span = open.extract(op.f)) spans[span.mapped()].ended_ns = op.time_ns;
-    const FaultKind* const kind = fault_begun_by(op);
-    if (!kind) continue;
-    if (kind->has(FaultKind::permanent)) {
-      spans.push_back({.kind = kind, .began_ns = op.time_ns, .value = op.value});
+    const FaultSpec* const spec = fault_begun_by(op);
+    if (!spec) continue;
+    if (spec->has(FaultSpec::permanent)) {
+      spans.push_back({.spec = spec, .began_ns = op.time_ns, .value = op.value});
       continue;
     }
-    const auto [span, begins] = open.emplace(kind->end_f, spans.size());
+    const auto [span, begins] = open.emplace(spec->end_f, spans.size());
     if (!begins && spans[span->second].value.is_structured()) {  // the fault changes
       spans[span->second].ended_ns = op.time_ns;
       span->second = spans.size();
     }
     // Maelstrom records each start twice, and only the second op has the details.
-    if (span->second == spans.size()) spans.push_back({kind, op.time_ns});
+    if (span->second == spans.size()) spans.push_back({spec, op.time_ns});
     spans[span->second].value = op.value;
   }
-  for (FaultSpan& span : spans) span.effects = effects_of(*span.kind, span.value);
+  for (FaultSpan& span : spans) span.effects = effects_of(*span.spec, span.value);
   return spans;
 }
 

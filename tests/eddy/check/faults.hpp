@@ -21,7 +21,7 @@ using Cut = std::set<std::pair<std::string, std::string>>;
 /// "" stands for all nodes.
 using Effects = std::map<std::string, std::string>;
 
-enum class FaultId {
+enum class FaultKind {
   partition,
   one_way,
   stall,
@@ -38,20 +38,20 @@ enum class FaultId {
   crash_stop,
 };
 
-using Faults = std::vector<FaultId>;
+using FaultKinds = std::vector<FaultKind>;
 
-/// A kind of fault, and how a history records it.
-struct FaultKind {
+/// Describes a kind of fault, and how a history records it.
+struct FaultSpec {
   enum Trait {
-    between_nodes = 1,   ///< needs at least two nodes
-    stops = 2,           ///< stops nodes
-    kills = 4,           ///< discards the nodes' memory
-    loses_unsynced = 8,  ///< discards unsynced writes
-    simulated = 16,      ///< needs virtual time
-    permanent = 32       ///< never ends
+    between_nodes = 1,        ///< needs at least two nodes
+    stops = 2,                ///< stops nodes
+    kills = 4,                ///< discards the nodes' memory
+    loses_unsynced = 8,       ///< discards unsynced writes
+    needs_virtual_time = 16,  ///< needs virtual time
+    permanent = 32            ///< never ends
   };
 
-  FaultId id;
+  FaultKind kind;
   std::string name;    ///< the name for --nemesis
   std::string effect;  ///< as in Effects; empty if the fault cuts links
   int traits = 0;
@@ -61,24 +61,24 @@ struct FaultKind {
   bool has(Trait trait) const { return (traits & trait) != 0; }
 };
 
-const FaultKind& fault_kind(FaultId id);
+const FaultSpec& fault_spec(FaultKind kind);
 
 /// Returns all faults, in the order in which --help lists them.
-Faults all_faults();
+FaultKinds all_faults();
 
-Strings fault_names(const Faults& faults = all_faults());
+Strings fault_names(const FaultKinds& faults = all_faults());
 /// Throws std::invalid_argument if a name is unknown.
-Faults faults_named(const Strings& names);
+FaultKinds faults_named(const Strings& names);
 
-/// Returns the kind of fault that the op starts, or null.
-const FaultKind* fault_begun_by(const Op& op);
+/// Returns the fault that the op starts, or null.
+const FaultSpec* fault_begun_by(const Op& op);
 
 /// Returns those of the faults that have the trait.
-Faults faults_with(FaultKind::Trait trait, Faults faults);
+FaultKinds faults_with(FaultSpec::Trait trait, FaultKinds faults);
 
 /// One occurrence of a fault.
 struct FaultSpan {
-  const FaultKind* kind;
+  const FaultSpec* spec;
   std::int64_t began_ns = 0;
   std::int64_t ended_ns = std::numeric_limits<std::int64_t>::max();  ///< max(): never
   Json value = nullptr;  ///< the value of the op that started it

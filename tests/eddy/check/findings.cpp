@@ -11,18 +11,18 @@ Sentence& Sentence::operator+=(const Sentence& more) {
 }
 
 void Sentence::add_mentions(const Sentence& other) {
-  if (details.key.is_null()) details.key = other.details.key;
-  if (details.value.is_null()) details.value = other.details.value;
-  for (std::size_t i = 0; i < other.operations.size(); ++i) {
-    if (contains(operations, other.operations[i])) continue;
-    operations.push_back(other.operations[i]);
+  if (subject.key.is_null()) subject.key = other.subject.key;
+  if (subject.value.is_null()) subject.value = other.subject.value;
+  for (std::size_t i = 0; i < other.op_indices.size(); ++i) {
+    if (contains(op_indices, other.op_indices[i])) continue;
+    op_indices.push_back(other.op_indices[i]);
     if (!other.nodes.empty()) nodes.push_back(other.nodes[i]);
   }
 }
 
 Sentence mention(const Op& op, std::string words) {
   Sentence sentence = std::move(words);
-  sentence.operations = {op.index};
+  sentence.op_indices = {op.index};
   if (!op.node.empty()) sentence.nodes = {op.node};
   return sentence;
 }
@@ -34,13 +34,13 @@ Sentence client_of(const Op& op) {
 
 Sentence mention_key(const Json& key) {
   Sentence sentence = short_json(key);
-  sentence.details.key = key;
+  sentence.subject.key = key;
   return sentence;
 }
 
 Sentence mention_value(const Json& value) {
   Sentence sentence = short_json(value);
-  sentence.details.value = value;
+  sentence.subject.value = value;
   return sentence;
 }
 
@@ -50,11 +50,11 @@ Json to_json(Verdict verdict) {
 
 Json to_json(const Finding& finding) {
   Json json = {{"kind", finding.kind},
-               {"operations", finding.operations},
+               {"op-indices", finding.op_indices},
                {"nodes", finding.nodes},
                {"text", finding.text},
                {"count", finding.count}};
-  const auto& [key, value, symptom] = finding.details;
+  const auto& [key, value, symptom] = finding.subject;
   if (!key.is_null()) json["key"] = key;
   if (!value.is_null()) json["value"] = value;
   if (symptom == Symptom::cycle) json["cycle"] = true;
@@ -66,7 +66,7 @@ Json to_json(const CheckResult& result) {
   Json json = result.metrics;
   json["valid"] = to_json(result.verdict());
   for (const auto& [kind, findings] : result.findings)
-    for (const Finding& finding : findings) json["explanations"].push_back(to_json(finding));
+    for (const Finding& finding : findings) json["findings"].push_back(to_json(finding));
   return json;
 }
 
@@ -78,8 +78,8 @@ void CheckResult::add(const std::string& kind, const Sentence& sentence, Symptom
     ++examples.back().count;
     return;
   }
-  const Details details = {sentence.details.key, sentence.details.value, symptom};
-  examples.push_back({kind, sentence.text, sentence.operations, sentence.nodes, details, severity});
+  const Subject subject = {sentence.subject.key, sentence.subject.value, symptom};
+  examples.push_back({kind, sentence.text, sentence.op_indices, sentence.nodes, subject, severity});
 }
 
 void CheckResult::add_strict_only(const std::string& kind, const Sentence& sentence,

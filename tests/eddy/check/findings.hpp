@@ -24,7 +24,7 @@ enum class Symptom {
 };
 
 /// The subject of a finding, for the report and the shrinker. Null means "does not apply".
-struct Details {
+struct Subject {
   Json key = nullptr;
   Json value = nullptr;
   Symptom symptom = Symptom::other;
@@ -59,9 +59,9 @@ class Sentence {
   friend Sentence operator+(Sentence sentence, const Sentence& more) { return sentence += more; }
 
   std::string text;
-  std::vector<std::int64_t> operations;  ///< their indices, in order of first mention
+  std::vector<std::int64_t> op_indices;  ///< their indices, in order of first mention
   Strings nodes;                         ///< the node of each; empty if the history has no nodes
-  Details details;                       ///< the first key and the first value that it mentions
+  Subject subject;                       ///< the first key and the first value that it mentions
 
  private:
   void add_mentions(const Sentence& other);
@@ -96,9 +96,9 @@ enum class Severity {
 struct Finding {
   std::string kind;                      ///< "lost", "G1a"
   std::string text;                      ///< one or more sentences
-  std::vector<std::int64_t> operations;  ///< indices of the operations that the text mentions
+  std::vector<std::int64_t> op_indices;  ///< indices of the operations that the text mentions
   Strings nodes;                         ///< the nodes of these operations, if known
-  Details details = {};
+  Subject subject = {};
   Severity severity = Severity::invalid;
   std::size_t count = 1;  ///< the number of findings that this one represents
 
@@ -136,7 +136,7 @@ struct CheckResult {
   Strings kinds() const;
 };
 
-/// Returns the metrics, with "valid" and "explanations" (the findings) added.
+/// Returns the metrics, with "valid" and "findings" added.
 Json to_json(const CheckResult& result);
 
 /// Thrown by a checker where Maelstrom's checker throws. check() turns it into the verdict unknown.

@@ -77,7 +77,7 @@ Op op_from_json(const Json& json) {
   op.type = type_field(json);
   op.process = process_field(json);
   const Json& f = field(json, "f");
-  if (!is_text(f)) reject("f", "a string", f);
+  if (!is_real_string(f)) reject("f", "a string", f);
   op.f = f.get<std::string>();
   op.value = json.value("value", Json());
   const Json final = json.value("final", Json());
@@ -137,7 +137,7 @@ std::vector<OpAndPartner> pair_ops(const History& history) {
   return pairs;
 }
 
-std::vector<Operation> completed_ops(const History& history) {
+std::vector<Operation> completed_operations(const History& history) {
   std::vector<Operation> completed;
   for (const auto& [op, partner] : pair_ops(history))
     if (partner && op.type != OpType::invoke) completed.push_back({*partner, op});

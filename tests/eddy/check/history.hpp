@@ -100,7 +100,7 @@ struct Operation {
 };
 
 /// Returns the completed operations in order of completion. Throws like pair_ops().
-std::vector<Operation> completed_ops(const History& history);
+std::vector<Operation> completed_operations(const History& history);
 
 /// Returns the op with this index, or null.
 const Op* find_op(const History& history, std::int64_t index);

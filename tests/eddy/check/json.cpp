@@ -136,7 +136,7 @@ std::string canonical_text(const Json& value) {
   return text.find("-0.0") == std::string::npos ? text : dump_json(without_minus_zero(value));
 }
 
-std::size_t text_size(const Json& json) {
+std::size_t serialized_size(const Json& json) {
   const auto string_size = [](const std::string& text) {
     const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
     return std::ranges::all_of(text, is_plain) ? text.size() + 2 : dump_json(Json(text)).size();
@@ -148,7 +148,7 @@ std::size_t text_size(const Json& json) {
   if (!json.is_structured()) return dump_json(json).size();
   std::size_t size = 1 + std::max<std::size_t>(json.size(), 1);  // brackets and commas
   for (auto part = json.begin(); part != json.end(); ++part)
-    size += (json.is_object() ? string_size(part.key()) + 1 : 0) + text_size(*part);
+    size += (json.is_object() ? string_size(part.key()) + 1 : 0) + serialized_size(*part);
   return size;
 }
 
@@ -161,7 +161,7 @@ std::string short_json(const Json& value) {
 }
 
 std::string key_name(const Json& key) {
-  return is_text(key) ? key.get<std::string>() : dump_json(key);
+  return is_real_string(key) ? key.get<std::string>() : dump_json(key);
 }
 
 std::size_t Interner::intern(const Json& value) {

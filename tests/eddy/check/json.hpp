@@ -46,7 +46,7 @@ inline bool is_int64(const Json& json) {
 inline bool is_integer(const Json& json) {
   return json.is_number_integer() || is_long_integer(json);
 }
-inline bool is_text(const Json& json) {
+inline bool is_real_string(const Json& json) {
   return json.is_string() && !is_long_integer(json);
 }
 
@@ -71,7 +71,7 @@ std::optional<Json> try_parse(std::string_view text);
 std::string dump_json(const Json& json, int indent = -1);
 std::string dump_json(const glomers::Message& message);
 /// Returns dump_json(json).size(), but much faster.
-std::size_t text_size(const Json& json);
+std::size_t serialized_size(const Json& json);
 
 /// Equality as in Maelstrom: 5, 5.0 and "5" are three values; -0.0 and 0.0 are one.
 bool same_value(const Json& a, const Json& b);

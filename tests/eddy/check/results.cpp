@@ -34,14 +34,14 @@ StatsByOperation operation_stats(const Checker& checker, const History& history)
     if (op.type == OpType::info) ++by_f[op.f].info;
   }
   const bool counts_refusals = checker.is_custom && sum_of(by_f).ok > 0;
-  for (const auto& [invocation, op] : completed_ops(history)) {
-    if (counts_refusals && is_refusal(op)) ++by_f[op.f].refused;
+  for (const auto& [invocation, op] : completed_operations(history)) {
+    if (counts_refusals && is_refusal(op)) ++by_f[op.f].rejected;
     if (op.type == OpType::ok)
       by_f[op.f].latencies_ms.push_back(glomers::to_ms(Time(op.time_ns - invocation.time_ns)));
   }
   for (auto& [f, stats] : by_f) {
     std::ranges::sort(stats.latencies_ms);
-    stats.has_success = stats.ok > 0 || stats.refused > 0 || f == checker.restart_operation;
+    stats.is_served = stats.ok > 0 || stats.rejected > 0 || f == checker.restart_operation;
   }
   return by_f;
 }
@@ -53,12 +53,12 @@ OperationStats sum_of(const StatsByOperation& stats) {
   return sum;
 }
 
-double achieved_rate(const History& history, Time main_phase) {
+double achieved_rate(const History& history, Time duration) {
   const auto begun = std::ranges::count_if(history, [&](const Op& op) {
     return op.process != nemesis_process && op.type == OpType::invoke &&
-           op.time_ns < main_phase.count();
+           op.time_ns < duration.count();
   });
-  return 1000 * static_cast<double>(begun) / glomers::to_ms(main_phase);
+  return 1000 * static_cast<double>(begun) / glomers::to_ms(duration);
 }
 
 CheckResult check_reply_format(const History& history) {
@@ -75,7 +75,7 @@ CheckResult check_reply_format(const History& history) {
 CheckResult check_some_succeed(const History& history, const StatsByOperation& stats) {
   CheckResult result;
   for (const auto& [f, each] : stats)
-    if (!each.has_success)
+    if (!each.is_served)
       result.add(stats_check,
                  Sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
                           summarize_errors(history, f)),
@@ -85,7 +85,7 @@ CheckResult check_some_succeed(const History& history, const StatsByOperation& s
 
 void check_nodes_recover(const History& history, Time load_end, CheckResult& result) {
   std::map<std::string, std::vector<const Op*>> final_ops;  // by node
-  for (const auto& [invocation, op] : completed_ops(history))
+  for (const auto& [invocation, op] : completed_operations(history))
     if (invocation.final || invocation.time_ns > load_end.count())
       final_ops[op.node].push_back(&op);
   const auto is_answer = [](auto op) { return op->type == OpType::ok || op->is_missing_key(); };

@@ -19,9 +19,9 @@ struct OperationStats {
   std::size_t info = 0;
   /// Failures that are valid rejections, such as `abort`. Counted only for a custom workload in
   /// which some operation succeeded.
-  std::size_t refused = 0;
+  std::size_t rejected = 0;
   /// Whether an operation succeeded or was validly rejected. True for a restart of a client.
-  bool has_success = false;
+  bool is_served = false;
   std::vector<double> latencies_ms = {};  ///< of the successful operations, in ascending order
 
   std::size_t count() const { return ok + fail + info; }
@@ -35,7 +35,7 @@ StatsByOperation operation_stats(const Checker& checker, const History& history)
 OperationStats sum_of(const StatsByOperation& stats);
 
 /// Returns the number of invocations per second during the main phase.
-double achieved_rate(const History& history, Time main_phase);
+double achieved_rate(const History& history, Time duration);
 
 /// A finding, with context from the history and the messages.
 struct Explanation : Finding {
@@ -78,7 +78,7 @@ Results check_history(const Checker& checker, const History& history, const Chec
 Results combine_checks(const Checker& checker, const History& history, CheckResult workload,
                        ChecksByName other_checks, bool strict);
 
-/// Requires OperationStats::has_success for each operation name.
+/// Requires OperationStats::is_served for each operation name.
 CheckResult check_some_succeed(const History& history, const StatsByOperation& stats);
 
 /// Reports malformed replies.

@@ -115,7 +115,8 @@ std::int64_t latency_ms(const Element& element, const Op* until) {
 }
 
 /// Adds the metrics "<name>" and "<name>-count".
-void add_values(const std::string& name, const std::vector<Element>& elements, Json& metrics) {
+void add_element_metrics(const std::string& name, const std::vector<Element>& elements,
+                         Json& metrics) {
   metrics[name] = Json::array();
   for (const Element& element : elements) metrics[name].push_back(element.value);
   metrics[name + "-count"] = elements.size();
@@ -186,9 +187,9 @@ CheckResult check_set_full(const History& history, const std::string& add) {
                     {"stable-count", stable.size()},
                     {"worst-stale", worst_of(stale)},
                     {"duplicated-count", 0}};
-  add_values("lost", lost, result.metrics);
-  add_values("stale", stale, result.metrics);
-  add_values("never-read", never_read, result.metrics);
+  add_element_metrics("lost", lost, result.metrics);
+  add_element_metrics("stale", stale, result.metrics);
+  add_element_metrics("never-read", never_read, result.metrics);
   if (!stable.empty()) {
     const Json ms = latency_quantiles(stable);
     result.metrics["stable-latencies"] = ms;
@@ -234,7 +235,7 @@ CheckResult check_value_propagation(const History& history, const NetworkInfo& n
   StaleReads stale(history, network, 5s, 2s);
   Interner numbers;
   std::vector<std::pair<const Op*, std::size_t>> acknowledged;  // with the number of the value
-  for (const auto& [invocation, completion] : completed_ops(history)) {
+  for (const auto& [invocation, completion] : completed_operations(history)) {
     if (completion.type != OpType::ok) continue;
     if (completion.f == "broadcast")
       acknowledged.emplace_back(&completion, numbers.intern(completion.value));
@@ -263,15 +264,17 @@ std::vector<KeyedElement> set_elements(const Op& op) {
 
 Checker broadcast_checker() {
   return {.name = "broadcast",
-          .operations = {"broadcast"},
+          .operation_names = {"broadcast"},
           .check = [](const History& ops, const auto&) { return check_set_full(ops, "broadcast"); },
           .elements_of = set_elements,
           .check_propagation = check_value_propagation};
 }
 
 Checker g_set_checker() {
-  return {
-      .name = "g-set", .operations = {"add"}, .check = check_g_set, .elements_of = set_elements};
+  return {.name = "g-set",
+          .operation_names = {"add"},
+          .check = check_g_set,
+          .elements_of = set_elements};
 }
 
 }  // namespace eddy

@@ -55,14 +55,14 @@ int check_command(const Arguments& args) {
     const Results results = check_history(checker, history, {test.consistency_models}, test.strict);
     if (as_json) {
       CheckResult all = results.workload;
-      for (const auto& [name_of_part, part] : results.other_checks)
-        all.findings.insert(part.findings.begin(), part.findings.end());
+      for (const auto& [check_name, result] : results.other_checks)
+        all.findings.insert(result.findings.begin(), result.findings.end());
       Json json = to_json(all);
       json["valid"] = to_json(results.verdict);
       std::cout << dump_json(json, 2) << '\n';
     } else {
-      std::cout << format_summary(Outcome{results})
-                << labeled("history", name + ", judged as " + checker.name);
+      std::cout << format_summary(TrialResult{results})
+                << labeled_line("history", name + ", judged as " + checker.name);
     }
     return exit_status_of(results.verdict);
   } catch (const HistoryError& error) {

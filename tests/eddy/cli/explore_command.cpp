@@ -16,22 +16,23 @@ namespace eddy {
 namespace {
 
 std::string verdict_line(const Exploration& found) {
-  const std::uint64_t run = found.sum(&Level::run), inconclusive = found.sum(&Level::inconclusive);
-  if (found.failure) return labeled("fails", "schedule {}: {}", run, found.failure->anomalies);
-  if (found.interrupted) return labeled("interrupted", "after {} schedules; none failed", run);
+  const std::uint64_t run = found.sum(&DeviationLevel::run),
+                      inconclusive = found.sum(&DeviationLevel::inconclusive);
+  if (found.failure) return labeled_line("fails", "schedule {}: {}", run, found.failure->anomalies);
+  if (found.interrupted) return labeled_line("interrupted", "after {} schedules; none failed", run);
   if (found.levels[0].inconclusive > 0)
-    return labeled("unknown",
-                   "some type of operation never succeeded, even in the regular schedule");
+    return labeled_line("unknown",
+                        "some type of operation never succeeded, even in the regular schedule");
   if (found.verdict == Verdict::unknown)
-    return labeled("unknown", "{} of {} schedules were inconclusive", inconclusive, run);
-  if (inconclusive == 0) return labeled("passes", "all {} schedules", run);
-  return labeled("passes", "{} of {} schedules; the others were inconclusive", run - inconclusive,
-                 run);
+    return labeled_line("unknown", "{} of {} schedules were inconclusive", inconclusive, run);
+  if (inconclusive == 0) return labeled_line("passes", "all {} schedules", run);
+  return labeled_line("passes", "{} of {} schedules; the others were inconclusive",
+                      run - inconclusive, run);
 }
 
 std::string format_exploration(const Exploration& found) {
   std::string text;
-  for (const Level& level : found.levels)
+  for (const DeviationLevel& level : found.levels)
     text += fmt::format(
         "deviations {}  {} of {} schedules run; {} ended in a known state, {} were inconclusive\n",
         level.deviations, level.run, level.total, level.pruned, level.inconclusive);
@@ -60,7 +61,7 @@ std::string schedule_command(const ExploredTest& test, const Schedule& schedule)
 int show_schedule(const ExploredTest& test, const Schedule& schedule, const std::string& store) {
   // A separate process, because a node may crash or never return from a handler.
   const JobResult job = run_job([&] { return run_schedule(test, schedule).deviations; });
-  std::cout << labeled("schedule", to_string(schedule));
+  std::cout << labeled_line("schedule", to_string(schedule));
   for (const std::string sentence : job.value) std::cout << "  - " << sentence << '\n';
   DriverLog log;
   return run_and_show(test, {.store = store,
@@ -75,9 +76,10 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
   options.on_progress = progress.callback();
   const Exploration found = explore(test, options);
   progress.clear();
-  std::cout << labeled("script", to_string(test, test.script)) << format_exploration(found);
+  std::cout << labeled_line("script", to_string(test, test.script)) << format_exploration(found);
   if (found.failure) {
-    std::cout << labeled("again", schedule_command(test, found.failure->schedule)) << std::flush;
+    std::cout << labeled_line("again", schedule_command(test, found.failure->schedule))
+              << std::flush;
     const FailingSchedule smallest = with_fewer_operations(*found.failure, options);
     progress.clear();
     show_schedule(smallest.test, smallest.schedule, store);
@@ -112,20 +114,20 @@ int explore_command(const Arguments& args) {
       store_flag(store)};
   const auto given = args.parse({shared, own});
 
-  require(!given.contains("script") || !given.contains("operations"),
-          "--script and --operations exclude each other");
-  require(!given.contains("schedule") || !given.contains("deviations"),
-          "--schedule and --deviations exclude each other");
-  require(options.node_count > 1 || !options.has_fault(FaultId::partition),
-          "--nemesis partition cannot take effect with a single node");
+  require_usage(!given.contains("script") || !given.contains("operations"),
+                "--script and --operations exclude each other");
+  require_usage(!given.contains("schedule") || !given.contains("deviations"),
+                "--schedule and --deviations exclude each other");
+  require_usage(options.node_count > 1 || !options.has_fault(FaultKind::partition),
+                "--nemesis partition cannot take effect with a single node");
   options.time_limit_s = window_ms / 1000;
   options.node_arguments = args.node_args;
   ExploredTest test = {finish_options(options, given), {}, glomers::from_ms(long_fault_ms)};
   test.script = script.empty() ? generate_script(test, operations) : parse_script(test, script);
   Time waits{0};
   for (const ScriptedOperation& operation : test.script) waits += operation.wait;
-  require(waits < options.time_limit(),
-          "the script's last operation would run without faults. Choose a longer --window");
+  require_usage(waits < options.time_limit(),
+                "the script's last operation would run without faults. Choose a longer --window");
 
   catch_interrupts();
   if (schedule.empty()) return run_exploration(test, limits, store);

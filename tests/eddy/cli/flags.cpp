@@ -27,9 +27,10 @@ Number parse_number(const Flag& flag, const std::string& text) {
   Number number{};
   const bool has_wrong_sign = std::is_unsigned_v<Number> && text.starts_with('-');
   const std::string kind = std::is_integral_v<Number> ? "whole number" : "number";
-  require(in >> number && in.eof() && !has_wrong_sign, fmt::format("'{}' is not a {}", text, kind));
-  require(number >= flag.min && number <= flag.max,
-          fmt::format("must be from {:g} to {:g}", flag.min, flag.max));
+  require_usage(in >> number && in.eof() && !has_wrong_sign,
+                fmt::format("'{}' is not a {}", text, kind));
+  require_usage(number >= flag.min && number <= flag.max,
+                fmt::format("must be from {:g} to {:g}", flag.min, flag.max));
   return number;
 }
 
@@ -41,8 +42,8 @@ OperationNumbers parse_ranges(const Flag& flag, const std::string& text) {
     const auto first = parse_number<std::size_t>(flag, range.substr(0, dash));
     const auto last =
         dash == std::string::npos ? first : parse_number<std::size_t>(flag, range.substr(dash + 1));
-    require(first <= last && (numbers.empty() || numbers.back() < first),
-            fmt::format("the numbers in '{}' must be increasing", text));
+    require_usage(first <= last && (numbers.empty() || numbers.back() < first),
+                  fmt::format("the numbers in '{}' must be increasing", text));
     for (std::size_t number = first; number <= last; ++number) numbers.push_back(number);
   }
   return numbers;
@@ -51,15 +52,15 @@ OperationNumbers parse_ranges(const Flag& flag, const std::string& text) {
 std::string parse_word(const Flag& flag, const std::string& text) {
   const std::string word = flag.convert ? flag.convert(text) : text;
   const Strings& choices = flag.choices;
-  require(choices.empty() || contains(choices, word),
-          fmt::format("'{}' is not one of {}", word, join(choices, ", ")));
+  require_usage(choices.empty() || contains(choices, word),
+                fmt::format("'{}' is not one of {}", word, join(choices, ", ")));
   return word;
 }
 
 template <class T>
 void parse(const Flag& flag, const std::string& text, T& value) {
   if constexpr (std::is_same_v<T, bool>) {
-    require(text.empty() || text == "true" || text == "false", "must be true or false");
+    require_usage(text.empty() || text == "true" || text == "false", "must be true or false");
     value = text != "false";
   } else if constexpr (std::is_same_v<T, std::string>) {
     value = parse_word(flag, text);
@@ -73,10 +74,10 @@ void parse(const Flag& flag, const std::string& text, T& value) {
     value.clear();
     for (const std::string& word : split(text, ',')) {
       value.push_back(parse_word(flag, trim(word)));
-      require(std::ranges::count(value, value.back()) == 1,
-              fmt::format("'{}' is given twice", value.back()));
+      require_usage(std::ranges::count(value, value.back()) == 1,
+                    fmt::format("'{}' is given twice", value.back()));
     }
-  } else if constexpr (std::is_same_v<T, Faults>) {
+  } else if constexpr (std::is_same_v<T, FaultKinds>) {
     Strings names;
     parse(flag, text, names);
     value = faults_named(names);
@@ -108,7 +109,7 @@ Json Flag::value() const {
     else if constexpr (std::is_same_v<T, std::optional<glomers::CrashTolerance>>)
       return *value ? Json(*value == glomers::CrashTolerance::durable ? "durable" : "survivors")
                     : Json();
-    else if constexpr (std::is_same_v<T, Faults>)
+    else if constexpr (std::is_same_v<T, FaultKinds>)
       return fault_names(*value);
     else if constexpr (std::is_enum_v<T>)
       return choices.at(static_cast<std::size_t>(*value));
@@ -129,7 +130,7 @@ std::string Flag::text() const {
 
 void Flag::set(const std::string& text) const {
   try {
-    require(!text.empty() || min == 0, "must not be empty");
+    require_usage(!text.empty() || min == 0, "must not be empty");
     std::visit([&](auto* value) { parse(*this, text, *value); }, variable);
   } catch (const UsageError& error) {
     throw UsageError(fmt::format("--{}: {}", name, error.what()));
@@ -143,7 +144,7 @@ std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>&
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     if (word.size() < 2 || word[0] != '-') {
-      require(operand != nullptr, "unexpected argument: " + word);
+      require_usage(operand != nullptr, "unexpected argument: " + word);
       *operand = word;
       operand = nullptr;
       continue;
@@ -154,7 +155,7 @@ std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>&
     if (equals != std::string::npos) {
       text = word.substr(equals + 1);
     } else if (!flag.is_boolean()) {
-      require(i + 1 < words.size(), word + " needs a value");
+      require_usage(i + 1 < words.size(), word + " needs a value");
       text = words[++i];
     }
     given.insert(flag.name);

@@ -17,7 +17,7 @@ namespace eddy {
 /// command that repeats a test all use tables of these.
 struct Flag {
   using Variable =
-      std::variant<bool*, int*, std::uint64_t*, double*, std::string*, Strings*, Faults*,
+      std::variant<bool*, int*, std::uint64_t*, double*, std::string*, Strings*, FaultKinds*,
                    std::optional<double>*, std::optional<OperationNumbers>*, Latency::Distribution*,
                    Network::Delivery*, std::optional<glomers::CrashTolerance>*>;
 

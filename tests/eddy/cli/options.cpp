@@ -31,7 +31,7 @@ std::vector<Flag> test_flags(TestOptions& test) {
        "maximum number of reads and writes in a transaction", 1, 10'000},
       {"max-writes-per-key", "N", &test.max_writes_per_key,
        "writes after which a key is replaced by a new one (kafka, txn)", 1},
-      {"operations", "LIST", &test.operations,
+      {"operations", "LIST", &test.selected_operations,
        "run only the operations with these numbers, such as 0-4,9,17, or `none`", 0, 1e7},
       {"latency", "MS", &test.latency_ms, "mean latency between nodes, and to services"},
       with_choices({"latency-dist", "NAME", &test.latency_distribution, "latency distribution"},
@@ -81,8 +81,8 @@ Test finish_options(const TestOptions& options, const std::set<std::string>& giv
   Test test = resolve(options);
   validate(test);
   for (const std::string fault : {"loss", "duplicate"})
-    require(!given.contains("p-" + fault) || contains(fault_names(test.faults), fault),
-            fmt::format("--p-{0} needs --nemesis {0}", fault));
+    require_usage(!given.contains("p-" + fault) || contains(fault_names(test.faults), fault),
+                  fmt::format("--p-{0} needs --nemesis {0}", fault));
   const auto note_unless = [&](const char* name, bool has_effect, const std::string& why) {
     if (given.contains(name) && !has_effect)
       test.notes.push_back(fmt::format("--{} does nothing {}", name, why));
@@ -118,8 +118,8 @@ std::string command_line(TestOptions options, const std::string& command, TestOp
   defaults.workload = options.workload;
   defaults.seed = options.seed;
   // A smaller test may have lost a fault, whose option would then be rejected.
-  if (!options.has_fault(FaultId::loss)) options.p_loss = defaults.p_loss;
-  if (!options.has_fault(FaultId::duplicate)) options.p_duplicate = defaults.p_duplicate;
+  if (!options.has_fault(FaultKind::loss)) options.p_loss = defaults.p_loss;
+  if (!options.has_fault(FaultKind::duplicate)) options.p_duplicate = defaults.p_duplicate;
   if (!options.node_names.empty()) {
     options.node_names.resize(static_cast<std::size_t>(options.node_count));
     options.node_count = defaults.node_count;  // --node-count would override the names

@@ -33,7 +33,7 @@ class SavedTrial {
              std::filesystem::path directory)
       : test_(test), options_(options), store_(store), directory_(std::move(directory)) {
     Provenance& from = options_.provenance;
-    if (from.command.empty()) from.command = command_line(test);
+    if (from.again.empty()) from.again = command_line(test);
     from.options = to_json(test);
     from.build = build_text();
   }
@@ -42,7 +42,7 @@ class SavedTrial {
   void run() {
     MessageLog log;
     ProgressLine progress;
-    Hooks hooks = {.on_progress = progress.callback(), .driver = options_.driver};
+    TrialHooks hooks = {.on_progress = progress.callback(), .driver = options_.driver};
     hooks.on_network_event = [&](const NetworkEvent& event) {
       log.observe(event);
       log_network_event(test_, event, log.messages().front().sent);
@@ -53,7 +53,7 @@ class SavedTrial {
     try {
       run_trial(test_, hooks, trial_);
     } catch (const std::exception& error) {
-      trial_.outcome = outcome_of_error(test_, error);
+      trial_.result = result_of_error(test_, error);
       progress.clear();
       save(log);
       if (!store_.has_failed())
@@ -61,13 +61,13 @@ class SavedTrial {
       throw;
     }
     progress.clear();
-    trial_.outcome = diagnose(trial_, log);
+    trial_.result = diagnose(trial_, log);
     save(log);
   }
 
   /// Saves the results of a trial whose process has died.
   void record_error(const std::string& error) {
-    trial_.outcome = outcome_of_error(test_, std::runtime_error(error));
+    trial_.result = result_of_error(test_, std::runtime_error(error));
     store_.attempt([&] { write_results(directory_, trial_, options_.provenance); });
   }
 
@@ -80,8 +80,8 @@ class SavedTrial {
     else
       show_details();
     // In an exploration, a schedule in which a node crashes counts like any other that fails.
-    const bool has_error = !trial_.outcome.error.empty() && !options_.driver;
-    return store_.has_failed() || has_error ? exit_failure : exit_status_of(trial_.outcome.verdict);
+    const bool has_error = !trial_.result.error.empty() && !options_.driver;
+    return store_.has_failed() || has_error ? exit_error : exit_status_of(trial_.result.verdict);
   }
 
  private:
@@ -93,7 +93,7 @@ class SavedTrial {
     write("history.jsonl", to_jsonl(trial_.history));
     write("messages.jsonl.gz", gzip(log.to_jsonl(trial_.began)));
     store_.attempt([&] { write_results(directory_, trial_, options_.provenance); });
-    if (trial_.outcome.passed()) return;
+    if (trial_.result.passed()) return;
     const Timeline timeline = build_timeline(trial_, log);
     write("timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
     excerpt_ = timeline.excerpt;
@@ -102,9 +102,10 @@ class SavedTrial {
   /// Prints the excerpt of the timeline and the command, and writes report.html.
   void show_details() {
     for (const std::string& line : excerpt_) std::cout << line << '\n';
-    std::cout << labeled("again", options_.provenance.command) << std::flush;
+    std::cout << labeled_line("again", options_.provenance.again) << std::flush;
     if (store_.attempt([&] { write_report(directory_); }))
-      std::cout << labeled("report", directory_.string() + "/report.html (open it in a browser)");
+      std::cout << labeled_line("report",
+                                directory_.string() + "/report.html (open it in a browser)");
   }
 
   /// Runs show_smallest() in a separate process, because the node may crash or hang with other
@@ -118,7 +119,7 @@ class SavedTrial {
     } catch (const Interrupted&) {
       clear_interrupt();
     } catch (const std::exception& error) {
-      std::cout << labeled("note", std::string("no smaller test was found: ") + error.what());
+      std::cout << labeled_line("note", std::string("no smaller test was found: ") + error.what());
     }
     return false;
   }
@@ -130,18 +131,18 @@ class SavedTrial {
     const bool was_interrupted = clear_interrupt();
     SavedTrial smallest(test, {}, store_, directory_ / "smallest");
     smallest.run();
-    if (!smallest.trial_.outcome.fails_like(trial_.outcome)) {
-      std::cout << labeled(
+    if (!smallest.trial_.result.fails_like(trial_.result)) {
+      std::cout << labeled_line(
           "note", "the failure did not recur: the program depends on something besides the seed");
       std::filesystem::remove_all(smallest.directory_);
       return false;
     }
 
     const std::string prefix = was_interrupted ? "(shrinking was interrupted) " : "";
-    std::cout << labeled("smallest", prefix + smallest.trial_.outcome.reason());
+    std::cout << labeled_line("smallest", prefix + smallest.trial_.result.why());
     const std::string faults = join(fault_names(test.faults), ", ");
     if (test.targeted && !was_interrupted)
-      std::cout << labeled("faults", faults.empty() ? "none required" : "required: " + faults);
+      std::cout << labeled_line("faults", faults.empty() ? "none required" : "required: " + faults);
     smallest.show_details();
     return true;
   }

@@ -71,21 +71,21 @@ SuitePart parse_part(const std::string& line) {
   part.options = trim(part.options);
   std::istringstream(part.options) >> first_option >> part.workload;
   const std::string malformed = "expected 'name | -w workload ... | metric<limit': " + line;
-  require(first_option == "-w", malformed);
+  require_usage(first_option == "-w", malformed);
   std::replace(limits.begin(), limits.end(), '<', ' ');
   std::istringstream words(limits);
   for (std::string metric; words >> metric;) {
     double limit = 0;
-    require(!(words >> limit).fail(), malformed);
-    require(is_metric(metric), fmt::format("there is no metric '{}'", metric));
+    require_usage(!(words >> limit).fail(), malformed);
+    require_usage(is_metric(metric), fmt::format("there is no metric '{}'", metric));
     part.limits.push_back({metric, limit});
   }
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) || c == '_' || c == '-' || c == '.';
   };
-  require(!part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
-          "a part's name may contain only letters, digits, '_', '-' and '.': " + line);
-  require(!has_flag(part, "--seeds"), "a part cannot use --seeds: " + line);
+  require_usage(!part.name.starts_with('.') && std::ranges::all_of(part.name, is_plain),
+                "a part's name may contain only letters, digits, '_', '-' and '.': " + line);
+  require_usage(!has_flag(part, "--seeds"), "a part cannot use --seeds: " + line);
   return part;
 }
 
@@ -97,12 +97,13 @@ fs::path program_of(const SuitePart& part, const SuiteOptions& options) {
       if (!word.starts_with(name + '=')) continue;
       fs::path file = word.substr(name.size() + 1);
       if (fs::exists(options.bin_dir / file)) file = options.bin_dir / file;
-      require(fs::is_regular_file(file), fmt::format("--program {}: no such program", word));
+      require_usage(fs::is_regular_file(file), fmt::format("--program {}: no such program", word));
       return fs::absolute(file);
     }
   }
   if (options.bin_dir.empty()) return {};
-  require(fs::is_directory(options.bin_dir), "--bin-dir must be the directory of your programs");
+  require_usage(fs::is_directory(options.bin_dir),
+                "--bin-dir must be the directory of your programs");
   return find_program(options.bin_dir, part.name, part.workload);
 }
 
@@ -128,18 +129,18 @@ std::vector<SuitePart> read_parts(const SuiteOptions& options) {
     all_names.insert(names.begin(), names.end());
     if (!options.only.empty() && std::ranges::find_first_of(names, options.only) == names.end())
       continue;
-    require(std::ranges::count(parts, part.name, &SuitePart::name) == 0,
-            "two parts are named " + part.name);
+    require_usage(std::ranges::count(parts, part.name, &SuitePart::name) == 0,
+                  "two parts are named " + part.name);
     prepare_part(options, part);
     parts.push_back(part);
   }
   for (const std::string& name : options.only)
-    require(all_names.contains(name), "no such part: " + name);
+    require_usage(all_names.contains(name), "no such part: " + name);
   for (const std::string& word : options.programs)
-    require(
+    require_usage(
         word[0] != '=' && contains(word, "=") && all_names.contains(word.substr(0, word.find('='))),
         fmt::format("--program {}: expected a part and a file, such as 3c=./broadcast", word));
-  require(!parts.empty(), options.table + " has no tests");
+  require_usage(!parts.empty(), options.table + " has no tests");
   return parts;
 }
 
@@ -163,10 +164,10 @@ void finish_part(SuitePart& part, const SuiteOptions& options, const fs::path& d
   try {
     if (!fs::exists(latest)) throw std::runtime_error(trim(read_file(store / "output.txt")));
     if (is_maelstrom) write_report(latest);
-    set_results(parse_results(read_results(latest)), part);
+    judge_part(parse_results(read_results(latest)), part);
     part.report = fs::relative(latest / "report.html", directory);
   } catch (const std::exception& error) {
-    set_results({.has_error = true, .why = error.what()}, part);
+    judge_part({.has_error = true, .why = error.what()}, part);
   }
   if (is_rerun) part.why = "(rerun because the machine was busy) " + part.why;
   if (!options.json && (is_rerun || !part.may_rerun)) std::cout << format_row(part) << std::flush;
@@ -233,7 +234,7 @@ int run_suite(const SuiteOptions& options) {
   using enum SuitePart::Status;
   std::vector<SuitePart> parts = read_parts(options);
   Store store(options.store, "suite");
-  if (store.has_failed()) return exit_failure;
+  if (store.has_failed()) return exit_error;
   catch_interrupts();
   run_parts(parts, options, fs::canonical(store.directory()));
 
@@ -250,7 +251,7 @@ int run_suite(const SuiteOptions& options) {
 
   if (is_interrupted()) return exit_interrupted;
   const SuitePart::Status worst = std::ranges::max_element(parts, {}, &SuitePart::status)->status;
-  if (worst == failed) return exit_failure;
+  if (worst == error) return exit_error;
   return worst >= over_limit ? exit_invalid : worst == valid ? exit_valid : exit_unknown;
 }
 
@@ -273,10 +274,10 @@ int suite_command(const Arguments& args) {
   const auto given = args.parse({flags}, &options.table);
   if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();
   for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
-    require(path.empty() || path == solutions_directory() || fs::exists(path),
-            path + " does not exist");
-  require(!options.simulate || options.maelstrom.empty(),
-          "--simulate cannot be combined with --maelstrom");
+    require_usage(path.empty() || path == solutions_directory() || fs::exists(path),
+                  path + " does not exist");
+  require_usage(!options.simulate || options.maelstrom.empty(),
+                "--simulate cannot be combined with --maelstrom");
   if (!options.maelstrom.empty()) {  // its script looks for files in its own directory
     const fs::path program = fs::canonical(options.maelstrom);
     options.maelstrom = fs::is_directory(program) ? program / "maelstrom" : program;

@@ -18,39 +18,42 @@ namespace eddy {
 namespace {
 
 std::string coverage_lines(const SeedResults& results, const Test& base) {
-  std::string text =
-      labeled("covered", "{:.0f} s of load, {} operations", results.load_s, results.operations);
+  std::string text = labeled_line("covered", "{:.0f} s of load, {} operations", results.load_s,
+                                  results.operation_count);
   Strings counts;
-  Faults untried = all_faults();
+  FaultKinds untried = all_faults();
   for (const auto& [fault, count] : results.faults) {
-    counts.push_back(fmt::format("{} {}", count, fault_kind(fault).name));
+    counts.push_back(fmt::format("{} {}", count, fault_spec(fault).name));
     std::erase(untried, fault);
   }
-  if (!counts.empty()) text += labeled("faults", join(counts, ", "));
+  if (!counts.empty()) text += labeled_line("faults", join(counts, ", "));
   if (!untried.empty())
-    text += labeled("not tried", "{} (or no effect)", join(fault_names(untried), ", "));
-  if (base.spec->has_transactions) text += labeled("checked", join(base.consistency_models, ", "));
+    text += labeled_line("not tried", "{} (or no effect)", join(fault_names(untried), ", "));
+  if (base.spec->has_transactions)
+    text += labeled_line("checked", join(base.consistency_models, ", "));
   return text;
 }
 
 /// Counts the seeds of a sweep or of fuzzing, and lists their failures or their coverage.
 std::string format_seeds(const SeedResults& results, const Test& base) {
   constexpr std::size_t max_listed_failures = 20;
-  std::string text = labeled("tests", "{} passed, {} inconclusive, {} failed (first seed: {}{})",
-                             results.passed, results.inconclusive.size(), results.failed.size(),
-                             base.seed, results.interrupted ? "; interrupted" : "");
+  std::string text =
+      labeled_line("tests", "{} passed, {} inconclusive, {} failed (first seed: {}{})",
+                   results.passed, results.inconclusive.size(), results.failed.size(), base.seed,
+                   results.interrupted ? "; interrupted" : "");
   if (results.failed.empty() && results.passed > 0) text += coverage_lines(results, base);
   if (!results.inconclusive.empty())
-    text += labeled("note", "too few operations succeeded in the inconclusive seeds: {}",
-                    abbreviate(join(results.inconclusive, ", ")));
+    text += labeled_line("note", "too few operations succeeded in the inconclusive seeds: {}",
+                         abbreviate(join(results.inconclusive, ", ")));
   text += note_lines(results.notes);
   std::size_t listed = 0;
   for (const auto& [seed, cause] : results.failed)
-    if (++listed <= max_listed_failures) text += labeled("failed", "seed {}: {}", seed, cause);
+    if (++listed <= max_listed_failures) text += labeled_line("failed", "seed {}: {}", seed, cause);
   if (results.verdict != Verdict::unknown || results.interrupted) return text;
   return text +
-         labeled("verdict",
-                 "unknown: too many tests were inconclusive. Choose fewer faults with --nemesis");
+         labeled_line(
+             "verdict",
+             "unknown: too many tests were inconclusive. Choose fewer faults with --nemesis");
 }
 
 /// The faults that `eddy fuzz` uses by default. Nodes keep their memory in all of them.
@@ -74,7 +77,7 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOption
   const std::uint64_t seed = results.failed.begin()->first;
   std::cout << "\nseed " << seed << ":" << std::endl;
   if (run_and_show(tests.test_for_seed(seed), save) == exit_valid)
-    std::cout << labeled(
+    std::cout << labeled_line(
         "note", "this seed failed before, so the program depends on something besides the seed");
   return status;
 }
@@ -82,13 +85,13 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOption
 /// Appends the non-blank lines of a file to `names`.
 void read_node_names(const std::string& file, Strings& names) {
   std::ifstream lines(file);
-  require(lines.is_open(), "--nodes-file cannot be read");
+  require_usage(lines.is_open(), "--nodes-file cannot be read");
   for (std::string line; std::getline(lines, line);)
     if (const std::string name = trim(line); !name.empty()) names.push_back(name);
 }
 
 /// Replaces the word "default" with the default faults, and sorts the list as --help does.
-Faults expand_faults(const Strings& given) {
+FaultKinds expand_faults(const Strings& given) {
   Strings faults = fault_names();
   std::erase_if(faults, [&](const std::string& fault) {
     return !contains(given, fault) &&
@@ -136,14 +139,14 @@ int test_command(const Arguments& args) {
       options.notes.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
 
   const bool has_seeds = given.contains("seeds");
-  require(!has_seeds || options.simulate, "--seeds needs --simulate");
-  require(!has_seeds || !given.contains("test-count"),
-          "--seeds and --test-count exclude each other");
-  require(has_seeds || !limits.keep_going, "--keep-going needs --seeds");
-  require(has_seeds || !given.contains("jobs"), "--jobs needs --seeds");
-  require(limits.seeds - 1 <= UINT64_MAX - options.seed,
-          "--seed is too high for this many --seeds");
-  require(
+  require_usage(!has_seeds || options.simulate, "--seeds needs --simulate");
+  require_usage(!has_seeds || !given.contains("test-count"),
+                "--seeds and --test-count exclude each other");
+  require_usage(has_seeds || !limits.keep_going, "--keep-going needs --seeds");
+  require_usage(has_seeds || !given.contains("jobs"), "--jobs needs --seeds");
+  require_usage(limits.seeds - 1 <= UINT64_MAX - options.seed,
+                "--seed is too high for this many --seeds");
+  require_usage(
       limits.seeds == 1 || !(options.log_net_send || options.log_net_recv || options.log_stderr),
       "the --log-... options cannot be combined with --seeds");
   Test test = finish_options(options, given);
@@ -191,13 +194,13 @@ int fuzz_command(const Arguments& args) {
   options.node_arguments = args.node_args;
   options.faults = expand_faults(named);
   if (node_count == 1)
-    for (const FaultId fault : faults_with(FaultKind::between_nodes, options.faults)) {
-      const std::string& name = fault_kind(fault).name;
-      require(!contains(named, name), "--nemesis " + name + " needs at least two nodes");
+    for (const FaultKind fault : faults_with(FaultSpec::between_nodes, options.faults)) {
+      const std::string& name = fault_spec(fault).name;
+      require_usage(!contains(named, name), "--nemesis " + name + " needs at least two nodes");
       std::erase(options.faults, fault);
     }
-  require(!options.crash_tolerance || options.has_fault(FaultKind::kills),
-          "--crash-tolerance needs a fault that kills nodes, as in --nemesis default,kill");
+  require_usage(!options.crash_tolerance || options.has_fault(FaultSpec::kills),
+                "--crash-tolerance needs a fault that kills nodes, as in --nemesis default,kill");
   Test base = finish_options(options, given);
   const std::string declared = base.declared ? base.declared->consistency_model : "";
   if (!given.contains("consistency-models"))

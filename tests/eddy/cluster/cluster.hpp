@@ -40,7 +40,7 @@ class Cluster {
   void start(std::function<void()> on_ready);
 
   void kill(const std::string& id);
-  void kill_permanently(const std::string& id);
+  void crash(const std::string& id);
   /// Starts a dead node again. Does nothing if it is alive or gone.
   void restart(const std::string& id);
   void pause(const std::string& id);
@@ -48,7 +48,7 @@ class Cluster {
 
   NodeHost& host(const std::string& id) const { return *members_.at(id).host; }
   const Strings& ids() const { return ids_; }
-  bool is_gone(const std::string& id) const { return members_.at(id).is_gone; }
+  bool is_crashed(const std::string& id) const { return members_.at(id).is_crashed; }
   /// The nodes that are not gone.
   Strings survivors() const;
   /// Whether all survivors are alive and have replied to `init`.
@@ -69,7 +69,7 @@ class Cluster {
   struct Member {
     std::unique_ptr<NodeHost> host;
     NodeState state = NodeState::dead;
-    bool is_gone = false;          ///< it stays dead
+    bool is_crashed = false;       ///< it stays dead
     bool silenced = false;         ///< its output is ignored
     std::vector<Message> waiting;  ///< buffered until the node can handle them
     std::string wrong_reply;       ///< the last invalid reply to `init`

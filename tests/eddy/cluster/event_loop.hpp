@@ -42,8 +42,8 @@ class EventLoop {
 
   /// Returns the longest delay of any timer since reset_lag(); always zero in virtual time. On a
   /// busy machine this adds to all measured latencies.
-  Time lag() const { return lag_; }
-  void reset_lag() { lag_ = Time(0); }
+  Time max_timer_delay() const { return max_timer_delay_; }
+  void reset_lag() { max_timer_delay_ = Time(0); }
 
  protected:
   /// Runs the callbacks that are due next.
@@ -52,7 +52,7 @@ class EventLoop {
   Time next_timer() const;
 
   glomers::Timers timers_;
-  Time lag_{0};
+  Time max_timer_delay_{0};
 
  private:
   bool stopped_ = false;

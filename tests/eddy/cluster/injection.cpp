@@ -163,43 +163,43 @@ InjectedFault skew_clocks(Cluster& cluster, Random& random) {
           }};
 }
 
-InjectedFault apply_fault(FaultId id, const FaultContext& context, const std::string& victim,
+InjectedFault apply_fault(FaultKind kind, const FaultContext& context, const std::string& victim,
                           Random& random) {
   constexpr double hold_probabilities[] = {0.1, 0.3, 0.6};
   LinkFaults& links = context.network.faults();
   Cluster& cluster = context.cluster;
   const Strings& nodes = cluster.ids();
-  switch (id) {
-    case FaultId::partition:
+  switch (kind) {
+    case FaultKind::partition:
       if (victim.empty()) return cut_links(links, draw_partition(nodes, random));
       return cut_links(links, draw_isolation(victim_first(nodes, victim, random), random));
-    case FaultId::one_way:
+    case FaultKind::one_way:
       return cut_links(links, draw_one_way(victim_first(nodes, victim, random), random));
-    case FaultId::stall:
+    case FaultKind::stall:
       return stall_links(context.network, victim_first(nodes, victim, random), random);
-    case FaultId::loss:
+    case FaultKind::loss:
       return set_probability(links.loss, context.p_loss);
-    case FaultId::duplicate:
+    case FaultKind::duplicate:
       return set_probability(links.duplicate, context.p_duplicate);
-    case FaultId::reorder:
+    case FaultKind::reorder:
       return set_probability(links.reorder, 0.1);
-    case FaultId::hold:
+    case FaultKind::hold:
       return set_probability(links.hold, hold_probabilities[random.below(3)]);
-    case FaultId::slow:
+    case FaultKind::slow:
       return slow_down(links, nodes, random);
-    case FaultId::services:
+    case FaultKind::services:
       return disturb_services(links, random);
-    case FaultId::pause:
+    case FaultKind::pause:
       return stop_nodes<&Cluster::pause, &Cluster::resume>(cluster, victim, random);
-    case FaultId::kill:
+    case FaultKind::kill:
       return stop_nodes<&Cluster::kill, &Cluster::restart>(cluster, victim, random);
-    case FaultId::skew:
+    case FaultKind::skew:
       return skew_clocks(cluster, random);
-    case FaultId::power_failure:
+    case FaultKind::power_failure:
       return cut_power(cluster, victim, random);
-    case FaultId::crash_stop: {
+    case FaultKind::crash_stop: {
       const std::string node = victim_first(cluster.survivors(), victim, random).front();
-      cluster.kill_permanently(node);
+      cluster.crash(node);
       return {Json::array({node}), nullptr};
     }
   }
@@ -208,14 +208,14 @@ InjectedFault apply_fault(FaultId id, const FaultContext& context, const std::st
 
 }  // namespace
 
-Heal inject(const FaultKind& kind, const FaultContext& context, Random& random,
+Heal inject(const FaultSpec& spec, const FaultContext& context, Random& random,
             const std::string& victim) {
-  const InjectedFault fault = apply_fault(kind.id, context, victim, random);
-  context.record(kind.begin_f, fault.value);
+  const InjectedFault fault = apply_fault(spec.kind, context, victim, random);
+  context.record(spec.begin_f, fault.value);
   if (!fault.heal) return nullptr;
-  return [&kind, &context, heal = fault.heal] {
+  return [&spec, &context, heal = fault.heal] {
     heal();
-    context.record(kind.end_f, nullptr);
+    context.record(spec.end_f, nullptr);
   };
 }
 

@@ -27,7 +27,7 @@ using Heal = std::function<void()>;
 
 /// Injects and records a fault. It hits `victim`, or random nodes if that is empty. `context` must
 /// outlive the result, which is null for a permanent fault.
-Heal inject(const FaultKind& kind, const FaultContext& context, Random& random,
+Heal inject(const FaultSpec& spec, const FaultContext& context, Random& random,
             const std::string& victim = "");
 
 /// Returns how many nodes crash-stop may kill: a minority, or one of two.

@@ -19,23 +19,23 @@ constexpr Time min_novel_silence = 300ms;
 
 /// As in Maelstrom, a kill waits until all nodes are up. Otherwise an interpreter on a busy machine
 /// might never finish starting, and healing one fault could restart a node that another one killed.
-bool can_inject(const FaultKind& kind, const Cluster& cluster) {
-  return !kind.has(FaultKind::kills) || kind.has(FaultKind::permanent) || cluster.all_are_up();
+bool can_inject(const FaultSpec& spec, const Cluster& cluster) {
+  return !spec.has(FaultSpec::kills) || spec.has(FaultSpec::permanent) || cluster.all_are_up();
 }
 
 }  // namespace
 
-void Nemesis::start(const Faults& faults) {
-  for (const FaultId id : faults) {
-    const FaultKind& kind = fault_kind(id);
+void Nemesis::start(const FaultKinds& faults) {
+  for (const FaultKind kind : faults) {
+    const FaultSpec& spec = fault_spec(kind);
     std::size_t count =
-        kind.has(FaultKind::permanent) ? max_crashes(context_.cluster.ids().size()) : 1;
+        spec.has(FaultSpec::permanent) ? max_crashes(context_.cluster.ids().size()) : 1;
     if (count > 1) count = 1 + random_.below(count);
-    for (std::size_t i = 0; i < count; ++i) faults_.push_back({kind});
+    for (std::size_t i = 0; i < count; ++i) faults_.push_back({spec});
   }
   for (ScheduledFault& fault : faults_) {
     // A third of the crashes wait for the end of the load, when no later write repairs the damage.
-    if (!fault.kind.has(FaultKind::permanent))
+    if (!fault.spec.has(FaultSpec::permanent))
       schedule(fault, Time(0));
     else if (random_.chance(2.0 / 3))
       schedule(fault, random_.between(Time(0), 4 * context_.interval));
@@ -45,7 +45,7 @@ void Nemesis::start(const Faults& faults) {
 void Nemesis::suspend() {
   for (ScheduledFault& fault : faults_) {
     context_.loop.cancel(fault.timer);
-    if (fault.kind.has(FaultKind::permanent) && !fault.was_injected) toggle(fault);
+    if (fault.spec.has(FaultSpec::permanent) && !fault.was_injected) toggle(fault);
   }
 }
 
@@ -58,7 +58,7 @@ void Nemesis::stop() {
 void Nemesis::schedule(ScheduledFault& fault, Time delay) {
   fault.timer = context_.loop.after(delay, [this, &fault] {
     toggle(fault);
-    if (!fault.kind.has(FaultKind::permanent))
+    if (!fault.spec.has(FaultSpec::permanent))
       schedule(fault, random_.between(Time(0), 2 * context_.interval));
   });
 }
@@ -67,18 +67,18 @@ void Nemesis::toggle(ScheduledFault& fault) {
   if (fault.heal) {
     fault.heal();
     fault.heal = nullptr;
-  } else if (can_inject(fault.kind, context_.cluster)) {
-    fault.heal = inject(fault.kind, context_, random_);
+  } else if (can_inject(fault.spec, context_.cluster)) {
+    fault.heal = inject(fault.spec, context_, random_);
     fault.was_injected = true;
   }
 }
 
-void TargetedNemesis::start(const Faults& faults) {
+void TargetedNemesis::start(const FaultKinds& faults) {
   std::uint64_t seed = seed_;
-  for (const FaultId id : all_faults()) {
+  for (const FaultKind kind : all_faults()) {
     ++seed;
-    if (!contains(faults, id) || fault_kind(id).has(FaultKind::permanent)) continue;
-    TargetedFault& fault = faults_.emplace_back(TargetedFault{fault_kind(id), Random(seed)});
+    if (!contains(faults, kind) || fault_spec(kind).has(FaultSpec::permanent)) continue;
+    TargetedFault& fault = faults_.emplace_back(TargetedFault{fault_spec(kind), Random(seed)});
     fault.max_novel_wait = 2 * static_cast<int>(fault.random.below(3)) * context_.interval;
     wait(fault);
   }
@@ -113,7 +113,7 @@ void TargetedNemesis::on_novel_message(const std::string& sender) {
   const std::string origin = std::exchange(disrupted_sender_, "");
   if (!origin.empty() && origin != sender) return restart_witness(sender, origin);
   for (TargetedFault& fault : faults_) {
-    const bool stops = fault.kind.has(FaultKind::stops);
+    const bool stops = fault.spec.has(FaultSpec::stops);
     if (!fault.awaits_novel_message || !fault.random.chance(stops ? 0.15 : 0.5)) continue;
     if (stops) {  // deferred, because the node's handler is still running
       begin_after(fault, sender, Time(0), draw_duration(fault));
@@ -121,7 +121,7 @@ void TargetedNemesis::on_novel_message(const std::string& sender) {
       reset(fault);
       begin(fault, sender, draw_duration(fault));
     }
-    if (fault.kind.has(FaultKind::between_nodes)) disrupted_sender_ = sender;
+    if (fault.spec.has(FaultSpec::between_nodes)) disrupted_sender_ = sender;
   }
 }
 
@@ -129,18 +129,18 @@ void TargetedNemesis::on_novel_message(const std::string& sender) {
 /// erase that state, and pauses `origin` so that it cannot resend the message.
 void TargetedNemesis::restart_witness(const std::string& witness, const std::string& origin) {
   const auto kill = std::ranges::find_if(faults_, [](const TargetedFault& fault) {
-    return fault.kind.has(FaultKind::kills) && !fault.heal;
+    return fault.spec.has(FaultSpec::kills) && !fault.heal;
   });
   if (kill == faults_.end()) return;
   begin_after(*kill, witness, Time(0), 1ms);
   for (TargetedFault& fault : faults_)
-    if (fault.kind.id == FaultId::pause && !fault.heal)
+    if (fault.spec.kind == FaultKind::pause && !fault.heal)
       begin_after(fault, origin, Time(0), draw_duration(fault));
 }
 
 void TargetedNemesis::wait(TargetedFault& fault) {
   Time gap = log_uniform(context_.interval / 8, 2 * context_.interval, fault.random);
-  if (fault.kind.has(FaultKind::kills)) gap /= 2;  // kills are short, so inject more of them
+  if (fault.spec.has(FaultSpec::kills)) gap /= 2;  // kills are short, so inject more of them
   fault.timer = context_.loop.after(gap, [this, &fault] {
     if (ignores_load_ && activity_.empty()) return begin(fault, "", draw_duration(fault));
     fault.awaits_novel_message = true;
@@ -169,14 +169,14 @@ void TargetedNemesis::begin_after(TargetedFault& fault, const std::string& victi
 }
 
 void TargetedNemesis::begin(TargetedFault& fault, const std::string& victim, Time duration) {
-  if (!can_inject(fault.kind, context_.cluster)) return wait(fault);
+  if (!can_inject(fault.spec, context_.cluster)) return wait(fault);
   const bool has_survived = contains(context_.cluster.survivors(), victim);
-  fault.heal = inject(fault.kind, context_, fault.random, has_survived ? victim : "");
+  fault.heal = inject(fault.spec, context_, fault.random, has_survived ? victim : "");
   fault.timer = context_.loop.after(duration, [this, &fault] {
     reset(fault);
     wait(fault);
   });
-  if (fault.kind.id == FaultId::pause && !victim.empty() && fault.random.chance(0.8))
+  if (fault.spec.kind == FaultKind::pause && !victim.empty() && fault.random.chance(0.8))
     isolate(victim, duration);
 }
 
@@ -184,7 +184,7 @@ void TargetedNemesis::begin(TargetedFault& fault, const std::string& victim, Tim
 /// ends. The node then wakes up to old replies, and cannot learn what has happened since.
 void TargetedNemesis::isolate(const std::string& paused, Time pause) {
   for (TargetedFault& fault : faults_) {
-    if (!fault.kind.has(FaultKind::between_nodes)) continue;
+    if (!fault.spec.has(FaultSpec::between_nodes)) continue;
     const Time delay = log_uniform(16ms, 256ms, fault.random);
     begin_after(fault, paused, delay,
                 pause + log_uniform(context_.interval / 4, context_.interval, fault.random));
@@ -203,11 +203,11 @@ void TargetedNemesis::reset(TargetedFault& fault) {
 
 /// Kills are short, so that the restarted node rejoins a round that is still in progress.
 Time TargetedNemesis::draw_duration(TargetedFault& fault) const {
-  if (fault.kind.has(FaultKind::kills))
+  if (fault.spec.has(FaultSpec::kills))
     return log_uniform(1ms, std::clamp<Time>(context_.interval, 2ms, max_targeted_downtime),
                        fault.random);
   const Time duration = log_uniform(context_.interval / 4, 4 * context_.interval, fault.random);
-  return fault.kind.has(FaultKind::stops) ? std::min(duration, max_targeted_pause) : duration;
+  return fault.spec.has(FaultSpec::stops) ? std::min(duration, max_targeted_pause) : duration;
 }
 
 }  // namespace eddy

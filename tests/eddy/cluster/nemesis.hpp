@@ -18,7 +18,7 @@ class Nemesis {
   /// The time between two changes of a fault is uniform between 0 and twice the interval.
   Nemesis(const FaultContext& context, Random random) : context_(context), random_(random) {}
 
-  void start(const Faults& faults);
+  void start(const FaultKinds& faults);
   /// Injects the remaining permanent faults, and leaves the others as they are until stop().
   void suspend();
   /// Heals all faults that are not permanent.
@@ -26,7 +26,7 @@ class Nemesis {
 
  private:
   struct ScheduledFault {
-    const FaultKind& kind;
+    const FaultSpec& spec;
     Heal heal = nullptr;  ///< null while the fault is off, or if it is permanent
     bool was_injected = false;
     TimerId timer = {};
@@ -57,7 +57,7 @@ class TargetedNemesis {
       : context_(context), seed_(random.next()) {}
 
   /// Ignores permanent faults, which Nemesis injects.
-  void start(const Faults& faults);
+  void start(const FaultKinds& faults);
   /// From now on, faults do not wait for messages from nodes that talk only to clients and
   /// services, so that removing an operation does not move them.
   void ignore_load() { ignores_load_ = true; }
@@ -68,7 +68,7 @@ class TargetedNemesis {
 
  private:
   struct TargetedFault {
-    const FaultKind& kind;
+    const FaultSpec& spec;
     Random random;                ///< per fault, so that removing one does not change the others
     std::uint64_t countdown = 0;  ///< messages until it begins; 0 unless it is waiting for them
     Time max_novel_wait{0};

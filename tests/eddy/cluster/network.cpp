@@ -6,13 +6,14 @@
 namespace eddy {
 
 double Traffic::per_operation(std::uint64_t total) const {
-  return operations == 0 ? 0 : static_cast<double>(total) / static_cast<double>(operations);
+  return operation_count == 0 ? 0
+                              : static_cast<double>(total) / static_cast<double>(operation_count);
 }
 
 Json Traffic::to_json() const {
   Json json = {{"clients", {{"msg-count", client_messages}}},
                {"servers", {{"msg-count", server_messages}, {"bytes", server_bytes}}}};
-  if (operations > 0) {
+  if (operation_count > 0) {
     json["servers"]["msgs-per-op"] = messages_per_operation();
     json["servers"]["bytes-per-op"] = bytes_per_operation();
   }
@@ -53,7 +54,8 @@ void Network::send(Message sent) {
   const Role from = receivers_.at(sent.src).role;
   const Role to = receivers_.at(sent.dest).role;
   const bool involves_client = from == Role::client || to == Role::client;
-  if (is_reseeded_ && from != Role::client) random_ = receivers_.at(sent.src).cause.split();
+  if (is_reseeded_ && from != Role::client)
+    random_ = receivers_.at(sent.src).outgoing_random.split();
   sent.id = static_cast<std::int64_t>(next_message_id_);
   const Envelope envelope = {
       .id = next_message_id_++,
@@ -70,7 +72,7 @@ void Network::send(Message sent) {
     return enqueue(envelope, Time(0));
   }
   ++traffic_.server_messages;
-  traffic_.server_bytes += text_size(message.body);
+  traffic_.server_bytes += serialized_size(message.body);
   const double loss = std::max(faults_.loss, envelope.between_nodes ? 0 : faults_.service_loss);
   if (random_.chance(loss)) return report(NetworkEvent::Kind::lost, envelope);
   transmit(envelope);
@@ -186,7 +188,7 @@ void Network::deliver(Receiver& receiver, const Envelope& envelope) {
   if (envelope.kind == Traffic::Kind::client)
     receivers_.at(envelope.message->src).last_latency = loop_.now() - envelope.sent_at;
   report(NetworkEvent::Kind::received, envelope);
-  receiver.cause = Random(envelope.seed);
+  receiver.outgoing_random = Random(envelope.seed);
   receiver.on_receive(*envelope.message);
 }
 

@@ -25,9 +25,9 @@ struct Traffic {
 
   std::uint64_t client_messages = 0;
   std::uint64_t server_messages = 0;
-  std::uint64_t server_bytes = 0;  ///< total size of server bodies, as compact JSON
-  bool uses_services = false;      ///< whether any request was sent to a service
-  std::size_t operations = 0;      ///< client operations; set by the caller
+  std::uint64_t server_bytes = 0;   ///< total size of server bodies, as compact JSON
+  bool uses_services = false;       ///< whether any request was sent to a service
+  std::size_t operation_count = 0;  ///< client operations; set by the caller
 
   /// Returns 0 if there were no operations.
   double per_operation(std::uint64_t total) const;
@@ -165,7 +165,7 @@ class Network {
     std::size_t received_in_pause = 0;
     std::optional<Time> removed_at = std::nullopt;
     Time last_latency{0};
-    Random cause{0};  ///< seeded by the last message that it received
+    Random outgoing_random{0};  ///< seeded by the last message that it received
   };
 
   void transmit(const Envelope& envelope);

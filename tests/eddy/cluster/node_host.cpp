@@ -11,7 +11,7 @@ namespace eddy {
 namespace {
 
 /// Whether the line is routine logging by Maelstrom's Go library.
-bool logs_message(const std::string& line) {
+bool is_go_library_log(const std::string& line) {
   return contains(line, "Received {") || contains(line, "Sent {") ||
          (contains(line, " Node ") && line.ends_with(" initialized"));
 }
@@ -41,7 +41,7 @@ void NodeLog::write(std::string_view text) {
     }
     const std::string line = std::exchange(unfinished_, {});
     if (options_.show) std::cerr << fmt::format("{}: {}\n", node_, line);
-    if (logs_message(line)) continue;
+    if (is_go_library_log(line)) continue;
     last_lines_.push_back(line);
     ++lines_since_message_;
     if (lines_since_message_ > max_lines) {

@@ -68,7 +68,7 @@ std::string describe_attempts(const std::vector<const LoggedMessage*>& attempts,
     if (!fault.overlaps(lost_ns, lost_ns) || !fault.has_ended()) continue;
     const Json* const cut = find_ptr(fault.value, "cut");
     const bool is_cut = cut && cut->get<Cut>().contains({last.src, last.dest});
-    if (is_cut || (fault.kind->has(FaultKind::stops) && !fault.effect_on(last.dest).empty()))
+    if (is_cut || (fault.spec->has(FaultSpec::stops) && !fault.effect_on(last.dest).empty()))
       recovered_ns = std::max(recovered_ns, fault.ended_ns);
   }
   if (recovered_ns == 0) return text;
@@ -97,19 +97,19 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
   const std::vector<FaultSpan> faults = fault_spans(trial.history);
   Cause fallback;  // used unless a crash or a lost message explains the loss
   for (const std::string& node : nodes) {
-    bool is_gone = false;
+    bool is_crashed = false;
     for (const FaultSpan& fault : faults) {
-      if (!fault.kind->has(FaultKind::kills) || fault.effect_on(node).empty()) continue;
-      is_gone |= fault.kind->has(FaultKind::permanent);
+      if (!fault.spec->has(FaultSpec::kills) || fault.effect_on(node).empty()) continue;
+      is_crashed |= fault.spec->has(FaultSpec::permanent);
       if (!last_seen.contains(node) || trial.began + Time(fault.began_ns) <= last_seen[node])
         continue;
       const std::string when = format_seconds(fault.began_ns);
-      if (fault.kind->has(FaultKind::loses_unsynced) && !fault.value[node].empty())
+      if (fault.spec->has(FaultSpec::loses_unsynced) && !fault.value[node].empty())
         return {fmt::format("{} lost value {} in a power failure at {}. It had not synced {}.",
                             node, text, when, join<Strings>(fault.value[node], " "))};
       return {fmt::format("{} lost value {} when it was killed at {}.", node, text, when)};
     }
-    if (is_gone || last_seen.contains(node)) continue;
+    if (is_crashed || last_seen.contains(node)) continue;
 
     const std::string prefix = fmt::format("{} never received value {}: ", node, text);
     const std::vector<const LoggedMessage*>& attempts = sent_to[node];
@@ -160,15 +160,16 @@ Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
 
 /// Describes where a kafka message was when a poll skipped it.
 Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation& skip) {
-  const Json& key = skip.details.key;
-  const Json& value = skip.details.value;
-  const std::vector<Operation> ops = completed_ops(trial.history);
-  const auto poll = std::ranges::find_if(
-      ops, [&](const Operation& op) { return op.completion.index == skip.operations.front(); });
-  const auto send = std::ranges::find_if(ops, [&](const Operation& op) {
+  const Json& key = skip.subject.key;
+  const Json& value = skip.subject.value;
+  const std::vector<Operation> operations = completed_operations(trial.history);
+  const auto poll = std::ranges::find_if(operations, [&](const Operation& op) {
+    return op.completion.index == skip.op_indices.front();
+  });
+  const auto send = std::ranges::find_if(operations, [&](const Operation& op) {
     return op.invocation.f == "send" && op.invocation.value[0] == Json::array({"send", key, value});
   });
-  if (poll == ops.end() || send == ops.end()) return {};
+  if (poll == operations.end() || send == operations.end()) return {};
   const auto when = [&](Time time) {
     return time < Time(poll->invocation.time_ns)   ? "before"
            : time < Time(poll->completion.time_ns) ? "during"
@@ -222,13 +223,13 @@ void explain_no_traffic(const Trial& trial, std::vector<Explanation>& all) {
 
 /// Reports operations that timed out although no fault was active: as an explanation, or as a note
 /// if the test passed.
-void explain_timeouts(const Trial& trial, Outcome& outcome) {
+void explain_timeouts(const Trial& trial, TrialResult& result) {
   if (trial.was_explored) return;  // a schedule loses and delays messages without a fault
   const std::vector<FaultSpan> faults = fault_spans(trial.history);
   std::map<std::string, std::size_t> totals;  // by operation type
   std::vector<const Op*> timeouts;            // invocations, all of the same type
   std::set<std::string> nodes;
-  for (const Operation& op : completed_ops(trial.history)) {
+  for (const Operation& op : completed_operations(trial.history)) {
     const Op& invocation = op.invocation;
     const auto overlaps = [&](const FaultSpan& fault) {
       return fault.overlaps(invocation.time_ns, op.completion.time_ns);
@@ -251,56 +252,56 @@ void explain_timeouts(const Trial& trial, Outcome& outcome) {
   const std::string text =
       fmt::format("{} of {} `{}` operations timed out while no fault was active; see the log of {}",
                   timeouts.size(), totals[first.f], first.f, join(nodes, ", "));
-  if (outcome.passed()) {
-    outcome.notes.push_back(text);
+  if (result.passed()) {
+    result.notes.push_back(text);
     return;
   }
   // Frequent timeouts probably caused the other findings, so they are listed first.
-  std::vector<Explanation>& explanations = outcome.explanations;
+  std::vector<Explanation>& explanations = result.explanations;
   const bool are_frequent = 10 * timeouts.size() >= totals[first.f];
   explanations.insert(are_frequent ? explanations.begin() : explanations.end(),
                       {{"unanswered", text + '.', {first.index}, {first.node}}, causes_source});
 }
 
 /// If a node died, appends the last message that it received to the error.
-void add_last_message(const MessageLog& log, Outcome& outcome) {
+void add_last_message(const MessageLog& log, TrialResult& result) {
   using enum FailureKind;
   static const std::vector deaths = {exited, killed, closed_output, broken_invariant,
                                      endless_computation};
-  if (!outcome.node_failure || !contains(deaths, *outcome.node_failure)) return;
-  Explanation& failure = outcome.explanations.front();
+  if (!result.node_failure || !contains(deaths, *result.node_failure)) return;
+  Explanation& failure = result.explanations.front();
   const LoggedMessage* last = nullptr;
   for (const LoggedMessage& message : log.messages())
     if (message.dest == failure.nodes.front() && !message.received.empty() &&
         (!last || message.received.back() >= last->received.back()))
       last = &message;
   if (!last || last->src == init_client || log.unrecorded_count() > 0) return;
-  outcome.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
-                               abbreviate(last->body));
-  failure.text = outcome.error;
+  result.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
+                              abbreviate(last->body));
+  failure.text = result.error;
   failure.message = static_cast<std::size_t>(last - log.messages().data());
 }
 
 }  // namespace
 
-Outcome diagnose(const Trial& trial, const MessageLog& log) {
-  Outcome outcome = trial.outcome;
-  add_last_message(log, outcome);
-  if (!outcome.error.empty()) return outcome;
-  std::vector<Explanation>& explanations = outcome.explanations;
+TrialResult diagnose(const Trial& trial, const MessageLog& log) {
+  TrialResult result = trial.result;
+  add_last_message(log, result);
+  if (!result.error.empty()) return result;
+  std::vector<Explanation>& explanations = result.explanations;
   explain_no_traffic(trial, explanations);
-  explain_timeouts(trial, outcome);
+  explain_timeouts(trial, result);
 
   // The other causes need every message, and the log has none from a silenced node.
   const auto is_silenced = [](const Explanation& each) {
     return each.kind == finding_kind::silenced;
   };
-  if (!log.is_complete() || std::ranges::any_of(explanations, is_silenced)) return outcome;
+  if (!log.is_complete() || std::ranges::any_of(explanations, is_silenced)) return result;
   for (Explanation& explanation : explanations) {
-    const auto& [key, value, symptom] = explanation.details;
+    const auto& [key, value, symptom] = explanation.subject;
     Cause cause;
     if (symptom == Symptom::low_sum) {
-      const Op& read = *find_op(trial.history, explanation.operations.front());
+      const Op& read = *find_op(trial.history, explanation.op_indices.front());
       cause = explain_stale_read(log, trial.began, read);
     } else if (symptom == Symptom::missing_value) {
       cause = explain_lost_value(log, trial, value, explanation.nodes);
@@ -314,7 +315,7 @@ Outcome diagnose(const Trial& trial, const MessageLog& log) {
     if (cause.message)
       explanation.message = static_cast<std::size_t>(cause.message - log.messages().data());
   }
-  return outcome;
+  return result;
 }
 
 }  // namespace eddy

@@ -9,6 +9,6 @@ namespace eddy {
 
 /// Returns the trial's outcome with the causes that its messages show: why a value was lost, for
 /// example, or which message a node received last before it died. The status stays the same.
-Outcome diagnose(const Trial& trial, const MessageLog& log);
+TrialResult diagnose(const Trial& trial, const MessageLog& log);
 
 }  // namespace eddy

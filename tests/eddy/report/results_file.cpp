@@ -25,30 +25,30 @@ const std::map<std::string, std::string> metric_paths = {
 Json explanation_json(const Explanation& explanation) {
   Json json = to_json(explanation);
   json.erase("strict-only");  // it is part of the explanation, whatever its severity
-  json["part"] = explanation.source;
-  json["circumstances"] = explanation.active_faults;
+  json["source"] = explanation.source;
+  json["active-faults"] = explanation.active_faults;
   if (!explanation.cause.empty()) json["cause"] = explanation.cause;
   return json;
 }
 
-Json outcome_json(const Outcome& outcome) {
-  Json json = {{"valid", to_json(outcome.verdict)}, {"notes", outcome.notes}};
-  if (!outcome.passed()) json["why"] = outcome.reason();
-  for (const Explanation& each : outcome.explanations)
+Json result_json(const TrialResult& result) {
+  Json json = {{"valid", to_json(result.verdict)}, {"notes", result.notes}};
+  if (!result.passed()) json["why"] = result.why();
+  for (const Explanation& each : result.explanations)
     json["explanations"].push_back(explanation_json(each));
-  if (!outcome.error.empty()) {
-    json["error"] = outcome.error;
+  if (!result.error.empty()) {
+    json["error"] = result.error;
     return json;
   }
-  json["workload"] = to_json(outcome.workload);
-  for (const auto& [name, result] : outcome.other_checks) json[name] = to_json(result);
-  const OperationStats all = sum_of(outcome.stats);
+  json["workload"] = to_json(result.workload);
+  for (const auto& [name, check] : result.other_checks) json[name] = to_json(check);
+  const OperationStats all = sum_of(result.stats);
   json["stats"].update({{"count", all.count()},
                         {"ok-count", all.ok},
                         {"fail-count", all.fail},
                         {"info-count", all.info}});
   json["latencies"] = Json::object();
-  for (const auto& [f, stats] : outcome.stats)
+  for (const auto& [f, stats] : result.stats)
     for (const auto& [name, q] : latency_quantiles_by_name)
       if (stats.ok > 0) json["latencies"][f][name] = stats.latency_ms(q);
   return json;
@@ -75,7 +75,7 @@ Json read_maelstrom_results(const fs::path& directory) try {
   const Json workload = setting_of(directory, "workload");
   if (!workload.is_string()) throw std::runtime_error("jepsen.log does not name the workload");
   const Checker& checker = find_checker(workload.get<std::string>());
-  Json json = outcome_json({check_history(checker, history, {read_models(directory)})});
+  Json json = result_json({check_history(checker, history, {read_models(directory)})});
   const Json clients = setting_of(directory, "concurrency");
   const Json nodes = setting_of(directory, "nodes");
   json["options"] = {{"workload", workload},
@@ -96,10 +96,10 @@ Json read_maelstrom_results(const fs::path& directory) try {
 }  // namespace
 
 void write_results(const fs::path& directory, const Trial& trial, const Provenance& from) {
-  Json json = outcome_json(trial.outcome);
-  json.update({{"options", from.options}, {"again", from.command}, {"build", from.build}});
+  Json json = result_json(trial.result);
+  json.update({{"options", from.options}, {"again", from.again}, {"build", from.build}});
   if (!from.schedule.is_null()) json["schedule"] = from.schedule;
-  if (trial.outcome.error.empty()) {
+  if (trial.result.error.empty()) {
     json["net"] = trial.traffic.to_json();
     json["rate"] = {{"target", trial.test.rate}, {"achieved", trial.rate()}};
     json["was-busy"] = trial.was_busy();
@@ -143,7 +143,7 @@ SavedResults parse_results(const Json& results) {
 
   std::set<std::string> sources;
   for (const Json& each : results.value("explanations", Json::array()))
-    sources.insert(each.value("part", ""));
+    sources.insert(each.value("source", ""));
   sources.erase(causes_source);
   saved.lacks_only_availability = sources.size() == 1 && sources.contains(availability_check);
 

@@ -13,8 +13,8 @@ namespace eddy {
 
 /// How a trial was started.
 struct Provenance {
-  std::string command = {};  ///< reproduces the trial
-  Json schedule = {};        ///< the deviations of an explored trial, in words
+  std::string again = {};  ///< the command that reproduces the trial
+  Json schedule = {};      ///< the deviations of an explored trial, in words
   Json options = {};
   std::string build = {};  ///< of eddy
 };

@@ -36,7 +36,7 @@ Json row_of(const SuitePart& part) {
     metrics.push_back({{"name", metric.name},
                        {"value", metric.value ? Json(*metric.value) : Json()},
                        {"limit", metric.limit ? Json(*metric.limit) : Json()},
-                       {"kept", metric.meets_limit()}});
+                       {"meets-limit", metric.meets_limit()}});
   return {{"name", part.name},
           {"title", part.title},
           {"options", part.options},
@@ -50,15 +50,15 @@ Json row_of(const SuitePart& part) {
 
 }  // namespace
 
-void set_results(const SavedResults& results, SuitePart& part) {
+void judge_part(const SavedResults& results, SuitePart& part) {
   using enum SuitePart::Status;
   const Verdict verdict = results.verdict;
   part.status = verdict == Verdict::valid ? valid : verdict == Verdict::invalid ? invalid : unknown;
-  if (results.has_error) part.status = failed;
+  if (results.has_error) part.status = error;
   part.why = results.why;
   part.notes = results.notes;
 
-  part.metrics = part.status == failed ? std::vector<Metric>() : part.limits;
+  part.metrics = part.status == error ? std::vector<Metric>() : part.limits;
   for (const std::string name : {"msgs/op", "bytes/op", "lag-s"})
     if (results.metrics.contains(name) && std::ranges::count(part.limits, name, &Metric::name) == 0)
       part.metrics.push_back({name});

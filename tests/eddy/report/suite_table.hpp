@@ -22,8 +22,8 @@ struct Metric {
 
 /// A row of the table: one test of a suite, and its results.
 struct SuitePart {
-  /// From best to worst. `failed` means that an error ended the trial.
-  enum class Status { valid, unknown, not_run, over_limit, invalid, failed };
+  /// From best to worst. `error` means that an error ended the trial.
+  enum class Status { valid, unknown, not_run, over_limit, invalid, error };
 
   std::string name;
   std::string title;
@@ -41,7 +41,7 @@ struct SuitePart {
 };
 
 /// Judges the part by its results and its limits.
-void set_results(const SavedResults& results, SuitePart& part);
+void judge_part(const SavedResults& results, SuitePart& part);
 
 /// Returns the part's lines for the terminal.
 std::string format_row(const SuitePart& part);

@@ -14,19 +14,19 @@
 namespace eddy {
 
 /// Returns a line with the label in the first column and the text in the second.
-std::string labeled(const std::string& label, const std::string& text);
+std::string labeled_line(const std::string& label, const std::string& text);
 template <class First, class... Rest>
-std::string labeled(const std::string& label,
-                    fmt::format_string<const First&, const Rest&...> format, const First& first,
-                    const Rest&... rest) {
-  return labeled(label, fmt::format(format, first, rest...));
+std::string labeled_line(const std::string& label,
+                         fmt::format_string<const First&, const Rest&...> format,
+                         const First& first, const Rest&... rest) {
+  return labeled_line(label, fmt::format(format, first, rest...));
 }
 std::string note_lines(const Strings& notes);
 
 /// Returns the verdict, its explanations, the notes and, if the trial passed, its metrics.
 std::string format_summary(const Trial& trial);
 /// Includes only the metrics that follow from the history, but does so for any verdict.
-std::string format_summary(const Outcome& outcome);
+std::string format_summary(const TrialResult& result);
 
 /// Shows progress on standard error once the work has taken two seconds. On a terminal it rewrites
 /// one line every second; otherwise it prints a new line every five seconds.

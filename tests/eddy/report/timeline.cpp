@@ -19,7 +19,7 @@ struct TimelineEvent {
   std::string text;
   Kind kind;
   const LoggedMessage* message = nullptr;
-  bool is_outcome = false;  ///< the message arrived or was lost
+  bool is_arrival_or_loss = false;  ///< the message arrived or was lost
 };
 
 /// Returns "c1 of n0: ok read [3]" or "start-loss 0.1".
@@ -125,7 +125,7 @@ Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Ki
 Timeline build_timeline(const Trial& trial, const MessageLog& log) {
   using enum TimelineEvent::Kind;
   std::set<std::size_t> named_messages;
-  for (const Explanation& explanation : trial.outcome.explanations)
+  for (const Explanation& explanation : trial.result.explanations)
     if (explanation.message) named_messages.insert(*explanation.message);
   std::vector<TimelineEvent> events;
   for (const auto& [id, repeats] : count_repeats(trial, log, named_messages)) {
@@ -151,13 +151,13 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
   std::ranges::stable_sort(events, {}, &TimelineEvent::time);
 
   // The event that killed a node may have come after the last operation.
-  const bool has_error = !trial.outcome.error.empty();
+  const bool has_error = !trial.result.error.empty();
   const Time end(has_error || trial.history.empty() ? INT64_MAX : trial.history.back().time_ns);
   Strings lines;
   std::vector<TimelineEvent::Kind> kinds;  // one per line
   for (std::size_t i = 0; i < events.size() && events[i].time <= end; ++i) {
-    const auto& [time, text, kind, message, is_outcome] = events[i];
-    if (is_outcome && i > 0 && events[i - 1].message == message) {
+    const auto& [time, text, kind, message, is_arrival_or_loss] = events[i];
+    if (is_arrival_or_loss && i > 0 && events[i - 1].message == message) {
       lines.back() += ", " + text;
       continue;
     }

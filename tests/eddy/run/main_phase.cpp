@@ -21,15 +21,15 @@ MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random load,
       targeted_nemesis_(faults_, targeted_nemesis) {
   if (test_.rate > 0)  // the mean gap is clamped, so that it fits into Time
     streams_.push_back({.mean_gap = glomers::from_ms(1000 / std::max(test_.rate, 1e-6))});
-  if (const auto interval = context.workload.crash_interval)
-    streams_.push_back({.mean_gap = *interval, .is_crashes = true});
+  if (const auto interval = context.workload.client_restart_interval)
+    streams_.push_back({.mean_gap = *interval, .restarts_client = true});
 }
 
 void MainPhase::start(std::function<void()> on_over) {
   on_over_ = std::move(on_over);
   if (test_.targeted) {
     targeted_nemesis_.start(test_.faults);
-    nemesis_.start(faults_with(FaultKind::permanent, test_.faults));
+    nemesis_.start(faults_with(FaultSpec::permanent, test_.faults));
     context_.loop.after(test_.time_limit(), [this] { targeted_nemesis_.stop(); });
   } else {
     nemesis_.start(test_.faults);
@@ -68,8 +68,9 @@ void MainPhase::perform(OperationStream& stream, const std::vector<Worker*>& idl
   const std::uint64_t draw = random_.next();
   Worker& usual = workers_[draw % workers_.size()];
   Worker& worker = has_skipped_ && usual.is_idle() ? usual : *idle[draw % idle.size()];
-  const Invocation invocation =
-      stream.is_crashes ? Invocation{"crash"} : context_.workload.next(worker.number(), random_);
+  const Invocation invocation = stream.restarts_client
+                                    ? Invocation{"crash"}
+                                    : context_.workload.next(worker.number(), random_);
   if (invocation.f.empty()) return stop_load();
 
   const Time began = stream.was_blocked ? context_.loop.now() : stream.due;
@@ -77,7 +78,8 @@ void MainPhase::perform(OperationStream& stream, const std::vector<Worker*>& idl
   schedule(stream, began + draw_gap(stream.mean_gap));
 
   const std::size_t number = drawn_++;
-  if (test_.operations && !std::ranges::binary_search(*test_.operations, number)) {
+  if (test_.selected_operations &&
+      !std::ranges::binary_search(*test_.selected_operations, number)) {
     has_skipped_ = true;
     targeted_nemesis_.ignore_load();
     return;

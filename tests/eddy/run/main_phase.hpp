@@ -26,7 +26,7 @@ class MainPhase {
   /// The workload's usual operations, or its crashes.
   struct OperationStream {
     Time mean_gap;
-    bool is_crashes = false;
+    bool restarts_client = false;
     Time due{0};
     bool is_due = false;
     bool was_blocked = false;  ///< the operation that is due found all workers busy

@@ -20,7 +20,7 @@ Sentence about_node(const std::string& node, const std::string& predicate) {
 CheckResult check_availability(const Trial& trial, const StatsByOperation& stats) {
   const std::optional<double> minimum = trial.test.availability;
   CheckResult result;
-  const auto begun = static_cast<double>(trial.traffic.operations);
+  const auto begun = static_cast<double>(trial.traffic.operation_count);
   const double fraction = begun == 0 ? 1 : static_cast<double>(sum_of(stats).ok) / begun;
   result.metrics["ok-fraction"] = fraction;
   // Maelstrom compares a 32-bit float, so 9 of 10 is less than 0.9.
@@ -34,10 +34,11 @@ CheckResult check_availability(const Trial& trial, const StatsByOperation& stats
 std::vector<FaultSpan> effective_faults(const Trial& trial) {
   std::vector<FaultSpan> faults = fault_spans(trial.history);
   std::erase_if(faults, [&](const FaultSpan& fault) {
-    const FaultKind& kind = *fault.kind;
-    const bool acts_on_nodes = kind.has(FaultKind::stops) || kind.has(FaultKind::simulated);
-    const bool has_messages = kind.id == FaultId::services ? trial.traffic.uses_services
-                                                           : trial.traffic.server_messages > 0;
+    const FaultSpec& spec = *fault.spec;
+    const bool acts_on_nodes =
+        spec.has(FaultSpec::stops) || spec.has(FaultSpec::needs_virtual_time);
+    const bool has_messages = spec.kind == FaultKind::services ? trial.traffic.uses_services
+                                                               : trial.traffic.server_messages > 0;
     return fault.effects.empty() || !(acts_on_nodes || has_messages);
   });
   return faults;
@@ -47,9 +48,9 @@ std::vector<FaultSpan> effective_faults(const Trial& trial) {
 /// operations ran during a fault or the recovery from it, or was legitimately rejected.
 bool faults_explain(const Trial& trial, const Results& results) {
   std::vector<FaultSpan> faults = effective_faults(trial);
-  if (trial.was_explored) faults = {{nullptr, 0, trial.main_phase.count()}};
-  for (const auto& [invocation, op] : completed_ops(trial.history)) {
-    if (results.stats.at(op.f).has_success) continue;
+  if (trial.was_explored) faults = {{nullptr, 0, trial.main_phase_duration.count()}};
+  for (const auto& [invocation, op] : completed_operations(trial.history)) {
+    if (results.stats.at(op.f).is_served) continue;
     if (op.is_missing_key() || op.has_error("precondition-failed")) continue;
     const std::int64_t since_ns = invocation.time_ns - recovery_time.count(), until_ns = op.time_ns;
     const auto overlaps = [&](const FaultSpan& span) { return span.overlaps(since_ns, until_ns); };
@@ -83,7 +84,7 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   // Only for partitions does the history record which links worked. Under targeted ones, a node may
   // legitimately wait for them to heal.
   const bool has_deadlines =
-      test.faults.empty() || (test.faults == Faults{FaultId::partition} && !test.targeted);
+      test.faults.empty() || (test.faults == FaultKinds{FaultKind::partition} && !test.targeted);
   const auto& check_propagation = test.spec->checker.check_propagation;
   if (test.strict && has_deadlines && check_propagation)
     checks["propagation"] =
@@ -103,12 +104,12 @@ Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_m
     note_idle_faults(trial.test, count_effective_faults(trial), all);
   all.insert(all.end(), trial.node_notes.begin(), trial.node_notes.end());
   for (const auto& [f, stats] : results.stats)
-    if (stats.ok == 0 && stats.refused > 0)
-      all.push_back(fmt::format("no `{}` succeeded: the nodes rejected {} of {}", f, stats.refused,
+    if (stats.ok == 0 && stats.rejected > 0)
+      all.push_back(fmt::format("no `{}` succeeded: the nodes rejected {} of {}", f, stats.rejected,
                                 stats.count()));
   if (trial.was_busy())
     all.push_back(fmt::format("the machine was busy: latencies may be up to {} ms too high",
-                              std::lround(glomers::to_ms(trial.lag))));
+                              std::lround(glomers::to_ms(trial.max_timer_delay))));
   if (!results.passed() && passes_maelstrom)
     all.push_back(fmt::format("Maelstrom would call this test valid: it does not report {}",
                               join(results.anomalies(), ", ")));
@@ -119,19 +120,19 @@ Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_m
 
 FaultCounts count_effective_faults(const Trial& trial) {
   FaultCounts counts;
-  for (const FaultSpan& span : effective_faults(trial)) ++counts[span.kind->id];
+  for (const FaultSpan& span : effective_faults(trial)) ++counts[span.spec->kind];
   return counts;
 }
 
 void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& notes) {
-  Faults idle = test.possible_faults();
+  FaultKinds idle = test.possible_faults();
   for (const auto& [fault, count] : effective) std::erase(idle, fault);
   if (idle.empty()) return;
   notes.push_back(fmt::format("--nemesis {} did nothing: no node or message was affected",
                               join(fault_names(idle), ", ")));
 }
 
-Outcome check_trial(const Trial& trial) {
+TrialResult check_trial(const Trial& trial) {
   const Test& test = trial.test;
   const History& history = trial.history;
   const Checker& checker = test.spec->checker;
@@ -141,7 +142,7 @@ Outcome check_trial(const Trial& trial) {
     of_survivors = history_of_survivors(history);
   const History& guaranteed_history = of_survivors ? *of_survivors : history;
   CheckResult workload = check(checker, guaranteed_history, {test.consistency_models});
-  check_nodes_recover(history, trial.main_phase + 5s, workload);
+  check_nodes_recover(history, trial.main_phase_duration + 5s, workload);
 
   const StatsByOperation stats = operation_stats(checker, history);
   ChecksByName checks = {{stats_check, check_some_succeed(history, stats)},
@@ -153,41 +154,41 @@ Outcome check_trial(const Trial& trial) {
         check_crash_tolerance(checker, guaranteed_history, *trial.first_final);
   add_extra_checks(trial, checks);
 
-  Outcome outcome = {
+  TrialResult result = {
       combine_checks(checker, history, std::move(workload), std::move(checks), test.strict)};
-  outcome.is_explained_by_faults = !outcome.passed() && faults_explain(trial, outcome);
-  outcome.notes = notes_on_trial(trial, outcome, passes_maelstrom);
-  return outcome;
+  result.is_explained_by_faults = !result.passed() && faults_explain(trial, result);
+  result.notes = notes_on_trial(trial, result, passes_maelstrom);
+  return result;
 }
 
-Outcome outcome_of_error(const Test& test, const std::exception& error) {
-  Outcome outcome;
-  outcome.verdict = Verdict::invalid;
-  outcome.error = error.what();
-  outcome.notes = option_notes(test);
+TrialResult result_of_error(const Test& test, const std::exception& error) {
+  TrialResult result;
+  result.verdict = Verdict::invalid;
+  result.error = error.what();
+  result.notes = option_notes(test);
   if (const auto* const failure = dynamic_cast<const NodeFailure*>(&error)) {
-    outcome.node_failure = failure->kind;
-    outcome.broken_invariant = failure->invariant;
-    outcome.explanations = {{{"node failure", outcome.error, {}, {failure->node}}, "error"}};
+    result.node_failure = failure->kind;
+    result.broken_invariant = failure->invariant;
+    result.explanations = {{{"node failure", result.error, {}, {failure->node}}, "error"}};
   }
-  return outcome;
+  return result;
 }
 
-Outcome::Status Outcome::status() const {
+TrialResult::Status TrialResult::status() const {
   if (passed()) return Status::passed;
   for (const Explanation& each : explanations)
-    if (each.source != causes_source && each.details.symptom != Symptom::too_little_data)
+    if (each.source != causes_source && each.subject.symptom != Symptom::too_little_data)
       return Status::failed;
   return is_explained_by_faults && !anomalies().empty() ? Status::inconclusive : Status::failed;
 }
 
-std::string Outcome::reason() const {
+std::string TrialResult::why() const {
   if (!error.empty()) return error.substr(0, error.find('\n'));
   if (explanations.empty()) return "";
   return format_explanation(explanations.front()).front();
 }
 
-bool Outcome::fails_like(const Outcome& other) const {
+bool TrialResult::fails_like(const TrialResult& other) const {
   for (const std::string& kind : anomalies())
     if (!workload.findings.contains(kind) && !other.anomalies().contains(kind)) return false;
   return verdict == other.verdict && node_failure == other.node_failure &&
@@ -196,9 +197,9 @@ bool Outcome::fails_like(const Outcome& other) const {
 
 std::set<std::int64_t> Trial::mentioned_ops() const {
   std::set<std::int64_t> indices;
-  for (const Explanation& each : outcome.explanations)
-    indices.insert(each.operations.begin(), each.operations.end());
-  for (const auto& [invocation, completion] : completed_ops(history))
+  for (const Explanation& each : result.explanations)
+    indices.insert(each.op_indices.begin(), each.op_indices.end());
+  for (const auto& [invocation, completion] : completed_operations(history))
     if (indices.contains(invocation.index) || indices.contains(completion.index))
       indices.insert({invocation.index, completion.index});
   return indices;

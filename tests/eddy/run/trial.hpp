@@ -17,7 +17,7 @@ namespace eddy {
 inline constexpr Time recovery_time = 10s;
 
 /// How a trial ended: with the results of its checks, or with an error.
-struct Outcome : Results {
+struct TrialResult : Results {
   enum class Status { passed, inconclusive, failed };
 
   Strings notes = {};  ///< sentences without a final period
@@ -32,10 +32,10 @@ struct Outcome : Results {
   /// explored trial's main phase counts as a fault.
   Status status() const;
   /// Returns one line: the error, or the first explanation.
-  std::string reason() const;
+  std::string why() const;
   /// Whether the other trial has the same verdict and the same first anomaly or node failure.
   /// Only the workload's checker may find further anomalies, since one bug often causes several.
-  bool fails_like(const Outcome& other) const;
+  bool fails_like(const TrialResult& other) const;
 };
 
 struct Trial {
@@ -52,31 +52,31 @@ struct Trial {
   std::optional<bool> converged;
   std::optional<std::int64_t> first_final;  ///< the index at which the final operations begin
 
-  bool nodes_started = false;  ///< all nodes have replied to `init`
-  bool was_explored = false;   ///< a TrialDriver ran it, so the history may lack some faults
-  Time began{0};               ///< the event loop's time at time 0 of the history
-  Time main_phase{0};          ///< how long the load lasted
-  Time lag{0};                 ///< EventLoop::lag() since the first operation
+  bool nodes_started = false;   ///< all nodes have replied to `init`
+  bool was_explored = false;    ///< a TrialDriver ran it, so the history may lack some faults
+  Time began{0};                ///< the event loop's time at time 0 of the history
+  Time main_phase_duration{0};  ///< how long the load lasted
+  Time max_timer_delay{0};      ///< EventLoop::max_timer_delay() since the first operation
 
-  Outcome outcome;
+  TrialResult result;
 
   /// Returns the number of invocations per second.
-  double rate() const { return achieved_rate(history, main_phase); }
+  double rate() const { return achieved_rate(history, main_phase_duration); }
   /// Whether the machine was too busy to measure latencies.
-  bool was_busy() const { return lag >= 20ms; }
+  bool was_busy() const { return max_timer_delay >= 20ms; }
   /// Returns the indices of the invocations and completions of the operations in the explanations.
   std::set<std::int64_t> mentioned_ops() const;
 };
 
 /// How often each fault affected a node or a message.
-using FaultCounts = std::map<FaultId, std::uint64_t>;
+using FaultCounts = std::map<FaultKind, std::uint64_t>;
 FaultCounts count_effective_faults(const Trial& trial);
 
 /// Checks a trial that ran to completion.
-Outcome check_trial(const Trial& trial);
+TrialResult check_trial(const Trial& trial);
 
 /// Returns the outcome of a trial that the error aborted. The error may be a NodeFailure.
-Outcome outcome_of_error(const Test& test, const std::exception& error);
+TrialResult result_of_error(const Test& test, const std::exception& error);
 
 /// Adds a note about those of the test's faults that are not among the `effective` ones, if any.
 void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& notes);

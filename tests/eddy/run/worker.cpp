@@ -20,7 +20,7 @@ void TrialContext::record_fault(const std::string& f, const Json& value) const {
 std::unique_ptr<NetworkPort> TrialContext::connect(std::int64_t number, const std::string& node,
                                                    Time reply_timeout) const {
   // A node that gets a forwarded request twice legitimately replies twice.
-  auto* const strays = test.has_fault(FaultId::duplicate) ? nullptr : &stray_replies;
+  auto* const strays = test.has_fault(FaultKind::duplicate) ? nullptr : &stray_replies;
   const std::string client = fmt::format("c{}", number);
   return std::make_unique<NetworkPort>(loop, network, client, node, reply_timeout, strays);
 }
@@ -40,7 +40,7 @@ void Worker::open_client() {
 void Worker::fail_over() {
   const Strings& nodes = context_.cluster.ids();
   auto position = static_cast<std::size_t>(std::ranges::find(nodes, node_) - nodes.begin());
-  while (context_.cluster.is_gone(node_)) node_ = nodes[++position % nodes.size()];
+  while (context_.cluster.is_crashed(node_)) node_ = nodes[++position % nodes.size()];
   if (needs_client_) return;  // it already has a new process number
   needs_client_ = true;
   process_ += context_.test.worker_count;
@@ -49,7 +49,7 @@ void Worker::fail_over() {
 }
 
 void Worker::perform(const Invocation& invocation, std::function<void()> done) {
-  if (context_.cluster.is_gone(node_)) fail_over();
+  if (context_.cluster.is_crashed(node_)) fail_over();
   // As in Jepsen, a client whose operation timed out stays until its worker begins the next one.
   if (needs_client_) open_client();
   invocation_ = Op{.process = process_,

@@ -8,7 +8,7 @@
 #include "tests/eddy/check/results.hpp"
 
 // Types shared by sweeps, fuzzing and exploration. A search runs many trials, and is invalid if one
-// of them fails. It is valid only if few were inconclusive (see Outcome::status()).
+// of them fails. It is valid only if few were inconclusive (see TrialResult::status()).
 
 namespace eddy {
 
@@ -23,7 +23,7 @@ inline bool is_conclusive(SearchKind kind, std::uint64_t passed, std::uint64_t i
   return passed > 0 && inconclusive <= std::max<std::uint64_t>(1, total / 20);
 }
 
-struct Conclusion {
+struct SearchResult {
   Verdict verdict = Verdict::valid;  ///< of the trials that have run
   bool interrupted = false;
   Strings notes;  ///< about the options and the nodes

@@ -14,7 +14,7 @@ namespace eddy {
 
 // The pool's processes send their results as JSON.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedResults, notes, passed, inconclusive, failed, load_s,
-                                   operations, faults, strict_only)
+                                   operation_count, faults, strict_only)
 
 namespace {
 
@@ -22,7 +22,7 @@ namespace {
 SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
   const std::string prefix = fmt::format("seed {}: ", test.seed);
-  Hooks hooks;
+  TrialHooks hooks;
   if (test.hosting == Hosting::traced)  // in modules, measuring progress would slow down the search
     hooks.on_progress = [&](const std::string& line) {
       if (std::chrono::steady_clock::now() >= slow_after) on_progress(prefix + line);
@@ -31,19 +31,19 @@ SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
   run_trial(test, hooks, trial);
 
   SeedResults seed;
-  const Outcome::Status status = trial.outcome.status();
-  if (status == Outcome::Status::passed) {
+  const TrialResult::Status status = trial.result.status();
+  if (status == TrialResult::Status::passed) {
     seed.passed = 1;
     seed.notes = trial.node_notes;
-    seed.load_s = glomers::to_ms(trial.main_phase) / 1000;
-    seed.operations = trial.traffic.operations;
+    seed.load_s = glomers::to_ms(trial.main_phase_duration) / 1000;
+    seed.operation_count = trial.traffic.operation_count;
     seed.faults = count_effective_faults(trial);
-    for (const auto& [kind, note] : strict_only_notes(trial.outcome))
+    for (const auto& [kind, note] : strict_only_notes(trial.result))
       seed.strict_only[kind] = prefix + note;
-  } else if (status == Outcome::Status::inconclusive) {
+  } else if (status == TrialResult::Status::inconclusive) {
     seed.inconclusive = {test.seed};
   } else {
-    seed.failed[test.seed] = trial.outcome.reason();
+    seed.failed[test.seed] = trial.result.why();
   }
   return seed;
 }
@@ -55,7 +55,7 @@ void add_seed(SeedResults seed, SeedResults& total) {
   total.strict_only.merge(seed.strict_only);
   if (total.notes.empty()) total.notes = seed.notes;
   total.load_s += seed.load_s;
-  total.operations += seed.operations;
+  total.operation_count += seed.operation_count;
   for (const auto& [fault, count] : seed.faults) total.faults[fault] += count;
 }
 
@@ -86,13 +86,13 @@ T one_of(std::initializer_list<T> values, Random& random) {
 /// Each test has only some of the faults, because one fault can hide a bug that another would
 /// expose: a restart repairs a corrupted state (Groce et al., "Swarm Testing", 2012). Only a few
 /// kinds of fault stop nodes, so they have a fixed, high probability.
-Faults draw_fuzz_faults(const Faults& allowed, Random& random) {
+FaultKinds draw_fuzz_faults(const FaultKinds& allowed, Random& random) {
   if (allowed.empty() || random.below(20) == 0) return {};
   const double share = one_of({0.2, 0.3, 0.5, 0.75}, random);
-  Faults faults;
+  FaultKinds faults;
   while (faults.empty())
-    for (const FaultId fault : allowed)
-      if (random.chance(fault_kind(fault).has(FaultKind::stops) ? 0.6 : share))
+    for (const FaultKind fault : allowed)
+      if (random.chance(fault_spec(fault).has(FaultSpec::stops) ? 0.6 : share))
         faults.push_back(fault);
   return faults;
 }
@@ -138,7 +138,7 @@ Test SeedTests::test_for_seed(std::uint64_t seed) const {
   test.simulate = test.strict = test.targeted = true;
   test.faults = draw_fuzz_faults(test.faults, random);
   test.node_count = one_of({2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5}, random);
-  if (test.has_fault(FaultKind::permanent))  // a majority must survive
+  if (test.has_fault(FaultSpec::permanent))  // a majority must survive
     test.node_count = std::max(test.node_count, 3);
   if (node_count > 0) test.node_count = node_count;
   test.concurrency = one_of({"2n", "4n", "8n"}, random);
@@ -159,10 +159,10 @@ Test SeedTests::test_for_seed(std::uint64_t seed) const {
   test.delivery = Network::Delivery::ideal;
 
   // The guarantee under test must not depend on which of the faults were drawn.
-  test.crash_tolerance = test.has_fault(FaultKind::kills) ? base.tolerance : std::nullopt;
+  test.crash_tolerance = test.has_fault(FaultSpec::kills) ? base.tolerance : std::nullopt;
   if (!test.faults.empty()) test.nemesis_interval_s = interval_s;
-  if (test.has_fault(FaultId::loss)) test.p_loss = one_of({0.1, 0.3, 0.5}, random);
-  if (test.has_fault(FaultId::duplicate)) test.p_duplicate = one_of({0.1, 0.5}, random);
+  if (test.has_fault(FaultKind::loss)) test.p_loss = one_of({0.1, 0.3, 0.5}, random);
+  if (test.has_fault(FaultKind::duplicate)) test.p_duplicate = one_of({0.1, 0.5}, random);
   if (base.spec->has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
   if (base.spec->has_keys) test.key_count = one_of({1, 3, 10}, random);
   if (base.spec->has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);

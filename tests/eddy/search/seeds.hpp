@@ -31,14 +31,14 @@ struct SeedLimits {
   double time_s = 0;  ///< stop at the first result after this much real time; 0 means no limit
 };
 
-struct SeedResults : Conclusion {
+struct SeedResults : SearchResult {
   std::uint64_t passed = 0;
   std::set<std::uint64_t> inconclusive;
   std::map<std::uint64_t, std::string> failed;  ///< why each of these seeds failed
 
   // Coverage of the seeds that passed.
   double load_s = 0;  ///< in virtual time
-  std::uint64_t operations = 0;
+  std::uint64_t operation_count = 0;
   FaultCounts faults;
 
   /// For each kind of anomaly that only --strict reports, a note about one passing seed.

@@ -41,8 +41,8 @@ std::string why_malformed(const Json& reply, std::string_view request, const Rep
 
 }  // namespace
 
-void call(ClientPort& port, const Invocation& invocation, Request request, Done done,
-          std::function<void(const Json&)> on_reply) {
+void send_request(ClientPort& port, const Invocation& invocation, Request request, Done done,
+                  std::function<void(const Json&)> on_reply) {
   auto complete = [type = std::string(type_of(request.body)), schema = request.reply,
                    on_error = request.on_error, value = invocation.value, done = std::move(done),
                    on_reply = std::move(on_reply)](RpcResult result) {
@@ -56,8 +56,8 @@ void call(ClientPort& port, const Invocation& invocation, Request request, Done 
   port.rpc(std::move(request.body), std::move(complete));
 }
 
-void set_up(ClientPort& port, std::span<const Request> requests,
-            const std::function<void(std::optional<std::string>)>& done) {
+void send_setup_requests(ClientPort& port, std::span<const Request> requests,
+                         const std::function<void(std::optional<std::string>)>& done) {
   if (requests.empty()) return done(std::nullopt);
   port.rpc(requests[0].body, [=, &port](const RpcResult& result) {
     if (!result.ok()) return done(result.error->what());
@@ -65,7 +65,7 @@ void set_up(ClientPort& port, std::span<const Request> requests,
     const auto reason = why_malformed(reply, type_of(requests[0].body), requests[0].reply);
     if (!reason.empty())
       return done(fmt::format("malformed reply: {}, got {}", reason, short_json(reply)));
-    set_up(port, requests.subspan(1), done);
+    send_setup_requests(port, requests.subspan(1), done);
   });
 }
 

@@ -93,11 +93,11 @@ using Client = std::function<void(const Invocation&, ClientPort&, Done done)>;
 ///   invocation's value. If `on_reply` is set, it must complete the operation instead;
 /// - as `on_error` specifies after an error or a timeout;
 /// - as info after a malformed reply, with the error [malformed_reply, reason, reply].
-void call(ClientPort& port, const Invocation& invocation, Request request, Done done,
-          std::function<void(const Json& reply)> on_reply = nullptr);
+void send_request(ClientPort& port, const Invocation& invocation, Request request, Done done,
+                  std::function<void(const Json& reply)> on_reply = nullptr);
 
 /// Sends the requests one at a time, and calls back with the first error, if any.
-void set_up(ClientPort& port, std::span<const Request> requests,
-            const std::function<void(std::optional<std::string> error)>& done);
+void send_setup_requests(ClientPort& port, std::span<const Request> requests,
+                         const std::function<void(std::optional<std::string> error)>& done);
 
 }  // namespace eddy

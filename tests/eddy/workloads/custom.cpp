@@ -145,9 +145,9 @@ CustomRequests read_requests(const Strings& command, std::size_t count) {
     }
     return requests.load.size() < count && number <= requests.load.size() + max_other_requests;
   });
-  require(failure.empty(), failure);
-  require(!requests.load.empty(),
-          fmt::format("`{}` printed no requests for the load in {} lines", name, number));
+  require_usage(failure.empty(), failure);
+  require_usage(!requests.load.empty(),
+                fmt::format("`{}` printed no requests for the load in {} lines", name, number));
   return requests;
 }
 
@@ -161,18 +161,20 @@ bool repeats_request(const Json& asked, const Json& replied) {
 /// checker rarely needs the invocation.
 void custom_client(const Invocation& invocation, ClientPort& port, Done done) {
   Request request = {body_of(invocation), {.allows_extra_fields = true}};
-  call(port, invocation, request, done, [done, value = invocation.value](const Json& reply) {
-    Json all = value.is_null() ? Json::object() : value;
-    all.update(reply);
-    for (const char* const name : {"type", "msg_id", "in_reply_to"}) all.erase(name);
-    for (const auto& [name, replied] : all.items()) {
-      if (!value.contains(name) || repeats_request(value[name], replied)) continue;
-      const std::string reason =
-          fmt::format("field '{}' differs from the request's, {}", name, short_json(value[name]));
-      return done({OpType::info, value, Json::array({malformed_reply, reason, short_json(reply)})});
-    }
-    done({OpType::ok, all.empty() ? Json() : all});
-  });
+  send_request(
+      port, invocation, request, done, [done, value = invocation.value](const Json& reply) {
+        Json all = value.is_null() ? Json::object() : value;
+        all.update(reply);
+        for (const char* const name : {"type", "msg_id", "in_reply_to"}) all.erase(name);
+        for (const auto& [name, replied] : all.items()) {
+          if (!value.contains(name) || repeats_request(value[name], replied)) continue;
+          const std::string reason = fmt::format("field '{}' differs from the request's, {}", name,
+                                                 short_json(value[name]));
+          return done(
+              {OpType::info, value, Json::array({malformed_reply, reason, short_json(reply)})});
+        }
+        done({OpType::ok, all.empty() ? Json() : all});
+      });
 }
 
 /// Replaces op indices with their clients: "#17 read 3" becomes "c2 of n1 read 3".

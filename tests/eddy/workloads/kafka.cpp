@@ -72,11 +72,12 @@ class KafkaClient {
     const Json& key = invocation.value.at(0).at(1);
     const Json& message = invocation.value.at(0).at(2);
     Json body = {{"type", "send"}, {"key", key}, {"msg", message}};
-    call(port, invocation, {std::move(body), {"offset", json_type::integer}}, done,
-         [=](const Json& reply) {
-           const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
-           done({OpType::ok, Json::array({sent})});
-         });
+    send_request(
+        port, invocation, {std::move(body), {"offset", json_type::integer}}, done,
+        [=](const Json& reply) {
+          const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
+          done({OpType::ok, Json::array({sent})});
+        });
   }
 
   void poll(const Invocation& invocation, ClientPort& port, Done done) {
@@ -92,11 +93,11 @@ class KafkaClient {
       }
       if (commits.empty()) return done(polled);
       const auto fail = [done](Completion failed) { done(blame_commit(std::move(failed))); };
-      call(port, invocation, {.body = {{"type", "commit_offsets"}, {"offsets", commits}}}, fail,
-           [done, polled](const Json&) { done(polled); });
+      send_request(port, invocation, {.body = {{"type", "commit_offsets"}, {"offsets", commits}}},
+                   fail, [done, polled](const Json&) { done(polled); });
     };
     Json body = {{"type", "poll"}, {"offsets", next_offsets_}};
-    call(port, invocation, {std::move(body), {"msgs", records_by_key}}, done, on_reply);
+    send_request(port, invocation, {std::move(body), {"msgs", records_by_key}}, done, on_reply);
   }
 
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
@@ -113,10 +114,11 @@ class KafkaClient {
       return finish(nullptr);
     }
     Json body = {{"type", "list_committed_offsets"}, {"keys", invocation.value}};
-    call(port, invocation, {std::move(body), {"offsets", offsets_by_key}, OnError::always_fail},
-         done, [finish](const Json& reply) {
-           finish({{"committed", reply["offsets"]}});
-         });
+    send_request(port, invocation,
+                 {std::move(body), {"offsets", offsets_by_key}, OnError::always_fail}, done,
+                 [finish](const Json& reply) {
+                   finish({{"committed", reply["offsets"]}});
+                 });
   }
 
   Offsets next_offsets_;  ///< where the next poll begins, for each assigned key
@@ -212,7 +214,7 @@ Workload make_kafka(const WorkloadOptions& options) {
   const auto generator = std::make_shared<KafkaGenerator>(options);
   return {.next = std::bind_front(&KafkaGenerator::next, generator),
           .client = KafkaClient(),
-          .crash_interval = Time(30s) / options.worker_count,
+          .client_restart_interval = Time(30s) / options.worker_count,
           .observe = std::bind_front(&KafkaGenerator::observe, generator),
           .next_final = std::bind_front(&KafkaGenerator::next_final, generator),
           .final_time_limit = 10s};

@@ -19,14 +19,14 @@ void lin_kv_client(const Invocation& invocation, ClientPort& port, Done done) {
   const Json& value = invocation.value.at(1);
   if (invocation.f == "read") {
     const Request read = {{{"type", "read"}, {"key", key}}, {"value"}, OnError::always_fail};
-    return call(port, invocation, read, done, [done, key](const Json& reply) {
+    return send_request(port, invocation, read, done, [done, key](const Json& reply) {
       done({OpType::ok, Json::array({key, reply["value"]})});
     });
   }
   Json body = {{"type", "write"}, {"key", key}, {"value", value}};
   if (invocation.f == "cas")
     body = {{"type", "cas"}, {"key", key}, {"from", value.at(0)}, {"to", value.at(1)}};
-  call(port, invocation, {.body = std::move(body)}, done);
+  send_request(port, invocation, {.body = std::move(body)}, done);
 }
 
 /// Workers form groups of twice the number of nodes, and each group works on one key. As in
@@ -36,8 +36,9 @@ class LinKvGenerator {
   explicit LinKvGenerator(const WorkloadOptions& options)
       : node_count_(static_cast<int>(options.nodes.size())), worker_count_(options.worker_count) {
     const int group_size = 2 * node_count_;
-    require(worker_count_ % group_size == 0,
-            "lin-kv needs two clients for each node, or a multiple of that: --concurrency 2n");
+    require_usage(
+        worker_count_ % group_size == 0,
+        "lin-kv needs two clients for each node, or a multiple of that: --concurrency 2n");
     for (int i = 0; i < worker_count_ / group_size; ++i)
       groups_.push_back({next_key_++, group_size});
   }

@@ -18,7 +18,7 @@ Workload make_echo(const WorkloadOptions&) {
     // As in Maelstrom, the value in the history is the whole reply.
     const auto on_reply = [done](const Json& reply) { done({OpType::ok, reply}); };
     Json body = {{"type", "echo"}, {"echo", invocation.value}};
-    call(port, invocation, {std::move(body), {"echo"}}, done, on_reply);
+    send_request(port, invocation, {std::move(body), {"echo"}}, done, on_reply);
   };
   return {next, client};
 }
@@ -26,7 +26,7 @@ Workload make_echo(const WorkloadOptions&) {
 Workload make_unique_ids(const WorkloadOptions&) {
   const auto next = [](int, Random&) { return Invocation{"generate"}; };
   const auto client = [](const Invocation& invocation, ClientPort& port, Done done) {
-    call(port, invocation, {{{"type", "generate"}}, {"id"}}, done);
+    send_request(port, invocation, {{{"type", "generate"}}, {"id"}}, done);
   };
   return {.next = next, .client = client, .reusable_clients = true};
 }
@@ -70,7 +70,7 @@ Indices neighbours_in(const std::string& topology, std::size_t i, std::size_t n)
   if (topology == "tree" || topology == "tree2") return neighbours_in_tree(i, n, 2);
   if (topology == "tree3") return neighbours_in_tree(i, n, 3);
   if (topology == "tree4") return neighbours_in_tree(i, n, 4);
-  require(topology == "total", "unknown topology: " + topology);
+  require_usage(topology == "total", "unknown topology: " + topology);
   Indices others;
   for (std::size_t j = 0; j < n; ++j)
     if (j != i) others.push_back(j);
@@ -94,7 +94,7 @@ Client read_write_client(const Request& read, const Request& write, const char* 
   return [=](const Invocation& invocation, ClientPort& port, Done done) {
     Request request = invocation.f == "read" ? read : write;
     if (invocation.f != "read") request.body[field] = invocation.value;
-    call(port, invocation, request, done);
+    send_request(port, invocation, request, done);
   };
 }
 

@@ -13,7 +13,7 @@ struct UsageError : std::invalid_argument {
 };
 
 /// Throws UsageError with this message unless the condition holds.
-inline void require(bool condition, const std::string& otherwise) {
+inline void require_usage(bool condition, const std::string& otherwise) {
   if (!condition) throw UsageError(otherwise);
 }
 

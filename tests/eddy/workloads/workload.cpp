@@ -24,7 +24,7 @@ const WorkloadSpec& find_workload(const std::string& name) {
   for (const auto& family : families)
     for (const WorkloadSpec& spec : family)
       if (spec.checker.name == name) return spec;
-  require(!name.empty(), "--workload is missing");
+  require_usage(!name.empty(), "--workload is missing");
   static std::map<std::string, WorkloadSpec> custom;
   if (std::filesystem::exists(name))
     return custom.try_emplace(name, custom_workload(name)).first->second;

@@ -73,7 +73,7 @@ Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
   // count as unseen.
   std::set<const KafkaLog*> logs;
   std::set<const KafkaLog*> new_logs;
-  for (const KafkaOp& op : history.ops) {
+  for (const KafkaOperation& op : history.operations) {
     if (!op.ok() || !op.is_access()) continue;
     new_logs.clear();
     for (const KafkaRecord& sent : op.sends) logs.insert(sent.message->log);
@@ -95,7 +95,7 @@ Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
 
 /// G1a: a poll returned a message whose send had failed. precommitted-read: a transaction polled a
 /// message that it sent itself.
-void find_dirty_reads(const KafkaOp& op, CheckResult& result) {
+void find_dirty_reads(const KafkaOperation& op, CheckResult& result) {
   const KafkaMessage* own = nullptr;  // only the first is reported
   for (const auto& [message, offset] : op.polls) {
     if (op.ok() && message->send_failed)
@@ -109,10 +109,11 @@ void find_dirty_reads(const KafkaOp& op, CheckResult& result) {
 }
 
 /// The message of each log that a process polled (or sent) last, and the operation that did.
-using LastMessages = std::map<const KafkaLog*, std::pair<const KafkaOp*, const KafkaMessage*>>;
+using LastMessages =
+    std::map<const KafkaLog*, std::pair<const KafkaOperation*, const KafkaMessage*>>;
 
 /// Reports the next message if it does not follow the last one. `what` is "poll" or "send".
-void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& message,
+void check_next(const std::string& what, const KafkaOperation& op, const KafkaMessage& message,
                 LastMessages& last_messages, CheckResult& result) {
   const KafkaLog& log = *message.log;
   const auto [last_op, last] = std::exchange(last_messages[&log], {&op, &message});
@@ -132,7 +133,7 @@ void check_next(const std::string& what, const KafkaOp& op, const KafkaMessage& 
     Json skipped = Json::array();
     for (auto slot = std::next(from); slot != to; ++slot)
       skipped.push_back(slot->second.messages.front()->value);
-    sentence.details.value = skipped.front();
+    sentence.subject.value = skipped.front();
     if (what == "poll") symptom = Symptom::skipped_message;
     sentence += Sentence(" and skipped {}.", skipped);
   } else {
@@ -154,7 +155,7 @@ void find_order_errors(const KafkaHistory& history, CheckResult& result) {
     LastMessages sent;
   };
   std::map<std::int64_t, Process> processes;
-  for (const KafkaOp& op : history.ops) {
+  for (const KafkaOperation& op : history.operations) {
     Process& process = processes[op.completion->process];
     const Process before = op.failed() ? process : Process();
     if (op.is_assign()) {
@@ -173,7 +174,7 @@ void find_order_errors(const KafkaHistory& history, CheckResult& result) {
   }
 }
 
-Sentence unsent_message(const KafkaOp& op, const KafkaRecord& polled) {
+Sentence unsent_message(const KafkaOperation& op, const KafkaRecord& polled) {
   const auto& [message, offset] = polled;
   const Json record = Json::array({offset ? Json(*offset) : Json(), message->value});
   return Sentence(
@@ -197,7 +198,7 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
     return std::ranges::any_of(log.messages, &KafkaMessage::acknowledged);
   };
   const KafkaLog* never_polled = nullptr;
-  for (const KafkaOp& op : history.ops)
+  for (const KafkaOperation& op : history.operations)
     for (const KafkaLog* log : op.empty_polls)
       if (op.ok() && std::ranges::none_of(log->messages, &KafkaMessage::is_polled_with_offset) &&
           (!never_polled || (has_acknowledged(*log) && !has_acknowledged(*never_polled))))
@@ -214,7 +215,7 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
     result.metrics["error"] = "index-out-of-bounds";
     return;
   }
-  for (const KafkaOp& op : history.ops)
+  for (const KafkaOperation& op : history.operations)
     for (const auto& [message, offset] : op.polls)
       if (!message->sender)
         return result.set_unknown("no-writer-of-value", unsent_message(op, {message, offset}));
@@ -225,7 +226,7 @@ void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
 /// null-list: a poll returned null instead of a list. never-sent: it returned a message that no
 /// client sent. negative-offset: it returned a message with an offset below 0. mismatched-reply: it
 /// returned keys that were not requested.
-void find_invalid_polls(const KafkaOp& op, CheckResult& result) {
+void find_invalid_polls(const KafkaOperation& op, CheckResult& result) {
   if (const Json* keys = find_ptr(op.completion->extra, "unrequested"); keys && !keys->empty())
     result.add_strict_only(
         finding_kind::mismatched_reply,
@@ -246,7 +247,7 @@ void find_invalid_polls(const KafkaOp& op, CheckResult& result) {
 /// send got. A consumer that continues from there never sees the new message.
 void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
   struct Polled {
-    const KafkaOp* op = nullptr;
+    const KafkaOperation* op = nullptr;
     std::int64_t offset = -1;
   };
   std::map<const KafkaLog*, Polled> highest;  // among completed polls
@@ -309,8 +310,8 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
 /// Each operation is a transaction. It precedes the operations that polled one of its messages, and
 /// those that started after it had completed.
 TxnGraph build_graph(const KafkaHistory& history) {
-  TxnGraph graph(static_cast<int>(history.ops.size()));
-  for (const KafkaOp& op : history.ops)
+  TxnGraph graph(static_cast<int>(history.operations.size()));
+  for (const KafkaOperation& op : history.operations)
     for (const auto& [message, offset] : op.polls) {
       if (!message->sender || message->sender == &op) continue;
       graph.digraph.add_edge(message->sender->number, op.number, EdgeType::wr);
@@ -331,18 +332,18 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
                "no operation depends on another one, so there is nothing to check.",
                Symptom::too_little_data);
   const std::vector<int> groups =
-      strong_components(graph.digraph, {Phenomenon::g1c, Order::realtime});
+      strong_components(graph.digraph, {Phenomenon::g1c, ExtraEdges::realtime});
   std::set<int> reported;  // components that have been reported
   for (const Cycle& cycle : find_cycles(
-           graph, {{Phenomenon::g1c, Order::data_only}, {Phenomenon::g1c, Order::realtime}})) {
+           graph, {{Phenomenon::g1c, ExtraEdges::none}, {Phenomenon::g1c, ExtraEdges::realtime}})) {
     const int group = groups[cycle.steps[0].from];
     if (!reported.insert(group).second) continue;
     Sentence sentence = "a message was polled before it could have been sent.";
     for (const Dependency& step : cycle.steps)
-      sentence += mention(*history.ops[step.from].completion, "");
+      sentence += mention(*history.operations[step.from].completion, "");
     result.add(cycle_name(cycle.steps), sentence, Symptom::cycle);
     const auto size = std::count(groups.begin(), groups.begin() + graph.txn_count, group);
-    result.add(cycle.cycle_class.order == Order::data_only ? "PL-2-cycle-exists"
+    result.add(cycle.cycle_class.order == ExtraEdges::none ? "PL-2-cycle-exists"
                                                            : "strong-PL-2-cycle-exists",
                Sentence("{} operations form a dependency cycle.", size));
   }
@@ -364,7 +365,7 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
     find_inconsistent_offsets(log, result);
     find_lost_writes(log, result);
   }
-  for (const KafkaOp& op : kafka.ops) {
+  for (const KafkaOperation& op : kafka.operations) {
     find_dirty_reads(op, result);
     find_invalid_polls(op, result);
   }
@@ -430,7 +431,7 @@ std::vector<KeyedElement> kafka_elements(const Op& op) {
 
 Checker kafka_checker() {
   return {.name = "kafka",
-          .operations = {"send", "poll", "assign", "crash", "txn"},
+          .operation_names = {"send", "poll", "assign", "crash", "txn"},
           .client_operations = {"assign", "crash"},
           .restart_operation = "crash",
           .check = check_kafka,

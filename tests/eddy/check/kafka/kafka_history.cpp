@@ -9,24 +9,25 @@ class KafkaReader {
  public:
   KafkaHistory read(const History& history) {
     const std::vector<OpAndPartner> pairs = pair_ops(history);
-    std::unordered_map<const Op*, const KafkaOp*> ops;  // by completion
+    std::unordered_map<const Op*, const KafkaOperation*> operations;  // by completion
     for (const auto& [op, partner] : pairs) {
       if (op.process == nemesis_process) continue;
       result_.has_clients = true;
-      if (op.type != OpType::invoke) ops[&op] = &read_op(partner, op);
+      if (op.type != OpType::invoke) operations[&op] = &read_op(partner, op);
     }
     for (const auto& [op, partner] : pairs) {
       const bool is_end = op.type != OpType::invoke;
-      if (const KafkaOp* const read = ops[is_end ? &op : partner])
+      if (const KafkaOperation* const read = operations[is_end ? &op : partner])
         result_.events.push_back({read, is_end});
     }
     return std::move(result_);
   }
 
  private:
-  const KafkaOp& read_op(const Op* invocation, const Op& completion) {
-    const auto number = static_cast<int>(result_.ops.size());
-    KafkaOp& op = result_.ops.emplace_back(KafkaOp{number, invocation, &completion});
+  const KafkaOperation& read_op(const Op* invocation, const Op& completion) {
+    const auto number = static_cast<int>(result_.operations.size());
+    KafkaOperation& op =
+        result_.operations.emplace_back(KafkaOperation{number, invocation, &completion});
     const Json& value = completion.value;
     try {
       if (op.is_assign())
@@ -48,7 +49,7 @@ class KafkaReader {
 
   /// ["send", key, message], ["send", key, [offset, message]], ["poll"] or
   /// ["poll", {key: [[offset, message], ...], ...}]
-  void read_step(const Json& step, KafkaOp& op) {
+  void read_step(const Json& step, KafkaOperation& op) {
     if (step.at(0) == "send") {
       KafkaLog& log = this->log(key_name(step.at(1)));
       const Json& sent = step.at(2);
@@ -95,12 +96,12 @@ class KafkaReader {
 /// Puts the messages into their logs: those that were polled, and those of sends that took effect.
 /// A send with an unknown outcome counts only if its message was polled.
 void build_logs(KafkaHistory& history) {
-  const auto place = [](const std::vector<KafkaRecord>& records, const KafkaOp& op) {
+  const auto place = [](const std::vector<KafkaRecord>& records, const KafkaOperation& op) {
     for (const auto& [message, offset] : records)
       if (offset.value_or(-1) >= 0) message->offsets.emplace(*offset, &op);
   };
   const auto was_polled = [](const KafkaRecord& sent) { return sent.message->polled; };
-  for (const KafkaOp& op : history.ops) {
+  for (const KafkaOperation& op : history.operations) {
     place(op.polls, op);
     if (op.ok() || (!op.failed() && std::ranges::any_of(op.sends, was_polled))) place(op.sends, op);
   }
@@ -114,7 +115,7 @@ void build_logs(KafkaHistory& history) {
 }
 
 /// Returns the highest offset that the operation sent or polled, by key; -1 for an empty poll.
-Offsets reached_offsets(const KafkaOp& op) {
+Offsets reached_offsets(const KafkaOperation& op) {
   Offsets reached;
   for (const auto* records : {&op.sends, &op.polls})
     for (const auto& [message, offset] : *records)
@@ -131,7 +132,7 @@ Sentence KafkaMessage::name() const {
 
 Sentence mention_log(const std::string& key) {
   Sentence sentence = "key " + abbreviate(key);
-  sentence.details.key = key;
+  sentence.subject.key = key;
   return sentence;
 }
 
@@ -146,7 +147,7 @@ std::vector<KafkaLag> find_lags(const KafkaHistory& history) {
   // When each offset became known, by key. Only new maximums are recorded.
   std::map<std::string, std::map<std::int64_t, std::int64_t>> known_since_ns;
   std::map<std::int64_t, Offsets> read_offsets;  // by process
-  for (const KafkaOp& op : history.ops) {
+  for (const KafkaOperation& op : history.operations) {
     if (op.failed()) continue;
     const Offsets reached = reached_offsets(op);
     for (const auto& [key, offset] : reached) {

@@ -34,16 +34,17 @@ inline void update_max(Offsets& offsets, const std::string& key, std::int64_t of
 }
 
 struct KafkaLog;
-struct KafkaOp;
+struct KafkaOperation;
 
 /// A message, and its sends and polls throughout the history.
 struct KafkaMessage {
   const KafkaLog* log = nullptr;
   Json value;
   /// Its offsets, each with the first operation that saw it there. More than one is an anomaly.
-  std::map<std::int64_t, const KafkaOp*> offsets = {};
-  const KafkaOp* sender = nullptr;  ///< the last operation that sent it, whatever the outcome
-  bool acknowledged = false;        ///< a send of it succeeded
+  std::map<std::int64_t, const KafkaOperation*> offsets = {};
+  const KafkaOperation* sender =
+      nullptr;                ///< the last operation that sent it, whatever the outcome
+  bool acknowledged = false;  ///< a send of it succeeded
   bool send_failed = false;
   bool polled = false;  ///< a successful poll returned it
 
@@ -73,8 +74,8 @@ struct KafkaRecord {
 };
 
 /// A completed operation: a send, a poll, a transaction (txn) of both, an assign or a crash.
-struct KafkaOp {
-  int number = 0;                  ///< its position in KafkaHistory::ops
+struct KafkaOperation {
+  int number = 0;                  ///< its position in KafkaHistory::operations
   const Op* invocation = nullptr;  ///< may be null for an info
   const Op* completion = nullptr;
   std::vector<KafkaRecord> sends = {};
@@ -94,16 +95,16 @@ struct KafkaOp {
 
 /// The invocation or the completion of an operation.
 struct KafkaEvent {
-  const KafkaOp* op;
+  const KafkaOperation* op;
   bool is_end;
 };
 
 /// The operations and the logs derived from them. They point to each other and into the History.
 struct KafkaHistory {
   std::deque<KafkaLog> logs;
-  std::deque<KafkaOp> ops;         ///< in order of completion
-  std::vector<KafkaEvent> events;  ///< in the order of the history
-  bool has_clients = false;        ///< true even if no operation completed
+  std::deque<KafkaOperation> operations;  ///< in order of completion
+  std::vector<KafkaEvent> events;         ///< in the order of the history
+  bool has_clients = false;               ///< true even if no operation completed
 };
 
 /// Throws OpError if a value does not have the form that docs/history-format.md describes.
@@ -111,7 +112,7 @@ KafkaHistory read_kafka_history(const History& history);
 
 /// A poll that did not reach a message of the key, although the message was known when it started.
 struct KafkaLag {
-  const KafkaOp* poll = nullptr;
+  const KafkaOperation* poll = nullptr;
   std::string key;
   std::int64_t known_since_ns = 0;
 };

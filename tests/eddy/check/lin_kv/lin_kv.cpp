@@ -83,13 +83,13 @@ class KeyChecker {
       throw UncheckableHistory("no-invocation",
                                client_of(op) + " ended an operation that never began");
     }
-    if (crashed_processes_.contains(op.process))
+    if (indefinite_processes_.contains(op.process))
       throw UncheckableHistory("process-reused",
                                client_of(op) + " continued after an unknown outcome on this key");
     if (other && found_no_value(*other)) {
       has_ignored_reply_ = true;
       if (strict_) {
-        operations_.push_back({RegisterOp::Kind::read, values_.intern(nullptr), 0,
+        operations_.push_back({RegisterOperation::Kind::read, values_.intern(nullptr), 0,
                                static_cast<std::size_t>(op.index),
                                static_cast<std::size_t>(other->index)});
         completions_.push_back(other);
@@ -102,19 +102,20 @@ class KeyChecker {
           Sentence("{} began with {} and failed with {}", client_of(op), op.value, other->value));
     }
     const bool has_end = other && other->type == OpType::ok;
-    if (other && !has_end) crashed_processes_.insert(op.process);
-    RegisterOp added = operation(has_end ? *other : op);
-    if (added.kind == RegisterOp::Kind::read && (!has_end || value_of(*other).is_null())) return;
+    if (other && !has_end) indefinite_processes_.insert(op.process);
+    RegisterOperation added = to_register_operation(has_end ? *other : op);
+    if (added.kind == RegisterOperation::Kind::read && (!has_end || value_of(*other).is_null()))
+      return;
     added.call = static_cast<std::size_t>(op.index);
     if (has_end) added.ret = static_cast<std::size_t>(other->index);
     operations_.push_back(added);
     completions_.push_back(other);
   }
 
-  RegisterOp operation(const Op& op) {
+  RegisterOperation to_register_operation(const Op& op) {
     const Json value = value_of(op);
-    if (op.f == "read") return {RegisterOp::Kind::read, values_.intern(value)};
-    if (op.f == "write") return {RegisterOp::Kind::write, values_.intern(value)};
+    if (op.f == "read") return {RegisterOperation::Kind::read, values_.intern(value)};
+    if (op.f == "write") return {RegisterOperation::Kind::write, values_.intern(value)};
     if (op.f != "cas")
       throw UncheckableHistory("unknown-f",
                                client_of(op) + " did something other than read, write or cas");
@@ -123,7 +124,7 @@ class KeyChecker {
                                                       client_of(op), value));
     const Json from = value.size() > 0 ? value[0] : Json();
     const Json to = value.size() > 1 ? value[1] : Json();
-    return {RegisterOp::Kind::cas, values_.intern(to), values_.intern(from)};
+    return {RegisterOperation::Kind::cas, values_.intern(to), values_.intern(from)};
   }
 
   /// Returns the last successful completion before this one, or null.
@@ -136,13 +137,13 @@ class KeyChecker {
 
   /// Describes the read or cas that cannot be linearized.
   Sentence describe(const LinearizabilityResult& found) const {
-    const RegisterOp& stuck = operations_[*found.stuck];
+    const RegisterOperation& stuck = operations_[*found.stuck];
     const Op& op = *completions_[*found.stuck];
     Strings held;
     for (const auto& [value, order] : found.orders)
       held.push_back(short_json(values_.value(value)));
     std::string seen = fmt::format("replaced {} in", short_json(values_.value(stuck.from)));
-    if (stuck.kind == RegisterOp::Kind::read)
+    if (stuck.kind == RegisterOperation::Kind::read)
       seen = fmt::format("read {} from", short_json(values_.value(stuck.value)));
     if (op.type == OpType::fail) seen = "was told that there is no";
     Sentence sentence(
@@ -176,9 +177,9 @@ class KeyChecker {
   bool strict_;
   bool has_ignored_reply_ = false;
   std::vector<std::pair<const Op*, const Op*>> ops_;  ///< each with its completion or invocation
-  std::set<std::int64_t> crashed_processes_;          ///< processes with an unknown outcome
+  std::set<std::int64_t> indefinite_processes_;       ///< processes with an unknown outcome
   Interner values_;
-  std::vector<RegisterOp> operations_;
+  std::vector<RegisterOperation> operations_;
   std::vector<const Op*> completions_;  ///< parallel to operations_
 };
 
@@ -214,11 +215,11 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
 }
 
 /// A key that was written must still exist. The linearizability check covers its value.
-void check_final_keys(const CrashHistory& reads, CheckResult& result) {
+void check_final_keys(const CrashHistory& history, CheckResult& result) {
   std::map<Json, const Op*> writes;  // by key: the first
-  for (const auto& [invocation, completion] : reads.main_phase)
+  for (const auto& [invocation, completion] : history.main_phase)
     if (completion.f == "write") writes.emplace(completion.value[0], &completion);
-  for (const Op* read : reads.failed) {
+  for (const Op* read : history.failed) {
     const auto write = writes.find(read->value[0]);
     if (read->is_missing_key() && write != writes.end())
       result.add(
@@ -234,7 +235,7 @@ void check_final_keys(const CrashHistory& reads, CheckResult& result) {
 
 Checker lin_kv_checker() {
   return {.name = "lin-kv",
-          .operations = {"write", "cas"},
+          .operation_names = {"write", "cas"},
           .check = check_lin_kv,
           .keys_of = [](const Op& op) { return std::vector<Json>(1, key_of(op)); },
           .check_after_crashes = check_final_keys};

@@ -61,25 +61,25 @@ class ConfigurationSet {
 
 class Search {
  public:
-  Search(const std::vector<RegisterOp>& ops, std::size_t initial, std::size_t max_configurations,
-         bool keeps_orders)
-      : ops_(ops),
+  Search(const std::vector<RegisterOperation>& operations, std::size_t initial,
+         std::size_t max_configurations, bool keeps_orders)
+      : operations_(operations),
         max_configurations_(max_configurations),
         keeps_orders_(keeps_orders),
-        earlier_equivalents_(ops.size()),
-        slot_(ops.size()),
+        earlier_equivalents_(operations.size()),
+        slot_(operations.size()),
         configurations_(1, Configuration{initial}) {}
 
   LinearizabilityResult run() {
     std::vector<std::pair<std::size_t, std::uint32_t>> events;  // position and operation
-    for (std::uint32_t op = 0; op < ops_.size(); ++op) {
-      if (!ops_[op].ret && ops_[op].is_read_only()) continue;
-      events.emplace_back(ops_[op].call, op);
-      if (ops_[op].ret) events.emplace_back(*ops_[op].ret, op);
+    for (std::uint32_t op = 0; op < operations_.size(); ++op) {
+      if (!operations_[op].ret && operations_[op].is_read_only()) continue;
+      events.emplace_back(operations_[op].call, op);
+      if (operations_[op].ret) events.emplace_back(*operations_[op].ret, op);
     }
     std::ranges::sort(events);
     for (const auto& [position, op] : events) {
-      if (position == ops_[op].call) {
+      if (position == operations_[op].call) {
         if (used_slots_.all()) return {.verdict = Verdict::unknown};
         begin(op);
       } else if (const Verdict verdict = end(op); verdict != Verdict::valid) {
@@ -93,7 +93,7 @@ class Search {
   void begin(std::uint32_t op) {
     while (used_slots_[slot_[op]]) ++slot_[op];
     used_slots_.set(slot_[op]);
-    if (ops_[op].is_read_only()) {
+    if (operations_[op].is_read_only()) {
       open_reads_.push_back(op);
       for (Configuration& configuration : configurations_) {
         configuration.pending.set(slot_[op]);
@@ -101,7 +101,7 @@ class Search {
       }
       return;
     }
-    if (!ops_[op].ret) {
+    if (!operations_[op].ret) {
       const auto equivalent =
           std::find_if(open_writes_.rbegin(), open_writes_.rend(),
                        [&](std::uint32_t other) { return are_equivalent(op, other); });
@@ -138,21 +138,21 @@ class Search {
   }
 
   bool has_taken_effect(std::uint32_t op, const Configuration& configuration) const {
-    return ops_[op].is_read_only() ? !configuration.pending.test(slot_[op])
-                                   : configuration.linearized.test(slot_[op]);
+    return operations_[op].is_read_only() ? !configuration.pending.test(slot_[op])
+                                          : configuration.linearized.test(slot_[op]);
   }
 
   bool can_follow(std::uint32_t write, const Configuration& now) const {
-    if (!ops_[write].is_enabled(now.value)) return false;
-    if (ops_[write].ret) return !now.linearized.test(slot_[write]);
+    if (!operations_[write].is_enabled(now.value)) return false;
+    if (operations_[write].ret) return !now.linearized.test(slot_[write]);
     const std::optional<std::uint32_t>& equivalent = earlier_equivalents_[write];
     return !now.pending.test(slot_[write]) && (!equivalent || now.pending.test(slot_[*equivalent]));
   }
 
   Configuration after(std::uint32_t write, const Configuration& now) const {
     Configuration then = now;
-    then.value = ops_[write].value;
-    (ops_[write].ret ? then.linearized : then.pending).set(slot_[write]);
+    then.value = operations_[write].value;
+    (operations_[write].ret ? then.linearized : then.pending).set(slot_[write]);
     add_step(then, write);
     settle_reads(then);
     return then;
@@ -161,7 +161,8 @@ class Search {
   /// Linearizes the open reads that match the register's value.
   void settle_reads(Configuration& configuration) const {
     for (const std::uint32_t read : open_reads_) {
-      if (!ops_[read].is_enabled(configuration.value) || !configuration.pending.test(slot_[read]))
+      if (!operations_[read].is_enabled(configuration.value) ||
+          !configuration.pending.test(slot_[read]))
         continue;
       configuration.pending.reset(slot_[read]);
       add_step(configuration, read);
@@ -178,8 +179,10 @@ class Search {
 
   /// Equal writes without an end are interchangeable, so they are tried only in invocation order.
   bool are_equivalent(std::uint32_t a, std::uint32_t b) const {
-    return !ops_[b].ret && ops_[a].kind == ops_[b].kind && ops_[a].value == ops_[b].value &&
-           (ops_[a].kind != RegisterOp::Kind::cas || ops_[a].from == ops_[b].from);
+    return !operations_[b].ret && operations_[a].kind == operations_[b].kind &&
+           operations_[a].value == operations_[b].value &&
+           (operations_[a].kind != RegisterOperation::Kind::cas ||
+            operations_[a].from == operations_[b].from);
   }
 
   LinearizabilityResult failure(Verdict verdict, std::uint32_t op) const {
@@ -189,7 +192,7 @@ class Search {
     return found;
   }
 
-  const std::vector<RegisterOp>& ops_;
+  const std::vector<RegisterOperation>& operations_;
   const std::size_t max_configurations_;
   const bool keeps_orders_;
   std::vector<std::optional<std::uint32_t>> earlier_equivalents_;  ///< by operation
@@ -202,12 +205,12 @@ class Search {
 
 }  // namespace
 
-LinearizabilityResult check_linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
-                                            std::size_t max_configurations) {
+LinearizabilityResult check_linearizability(const std::vector<RegisterOperation>& operations,
+                                            std::size_t initial, std::size_t max_configurations) {
   // Tracking orders is slow, and they are only needed to explain a failure.
-  const LinearizabilityResult found = Search(ops, initial, max_configurations, false).run();
+  const LinearizabilityResult found = Search(operations, initial, max_configurations, false).run();
   if (found.verdict != Verdict::invalid) return found;
-  return Search(ops, initial, max_configurations, true).run();
+  return Search(operations, initial, max_configurations, true).run();
 }
 
 }  // namespace eddy

@@ -13,7 +13,7 @@
 namespace eddy {
 
 /// An operation on a register. Values are interned as numbers.
-struct RegisterOp {
+struct RegisterOperation {
   enum class Kind { read, write, cas };
 
   Kind kind = Kind::read;
@@ -52,7 +52,8 @@ struct LinearizabilityResult {
 /// (just-in-time linearization; G. Lowe, Testing for linearizability, 2017). The time is linear in
 /// the number of operations, but exponential in those that are open at the same time. If there are
 /// more than `max_configurations`, or more than 256 open operations, the verdict is unknown.
-LinearizabilityResult check_linearizability(const std::vector<RegisterOp>& ops, std::size_t initial,
+LinearizabilityResult check_linearizability(const std::vector<RegisterOperation>& operations,
+                                            std::size_t initial,
                                             std::size_t max_configurations = 200'000);
 
 }  // namespace eddy

@@ -34,18 +34,18 @@ std::size_t words_of(const std::string& text) {
 /// separate data.
 void check_texts(const History& history, const Json& result) {
   static const std::regex details("\\bop \\d|\\bat \\d+\\.\\d+ s"), named("\\bprocess (\\d+)\\b");
-  for (const Json& finding : result.value("explanations", Json::array())) {
+  for (const Json& finding : result.value("findings", Json::array())) {
     const auto text = finding["text"].get<std::string>();
     INFO(finding.dump());
     CHECK_FALSE(std::regex_search(text, details));
     CHECK(words_of(text) <= 60);
     if (finding.contains("cycle")) {  // the page labels the nth operation Tn
-      const std::size_t steps = finding["operations"].size();
+      const std::size_t steps = finding["op-indices"].size();
       CHECK(steps > 0);
       CHECK_FALSE(contains(text, fmt::format("T{} (", steps + 1)));
     }
     std::set<std::int64_t> processes;
-    const auto operations = finding["operations"].get<std::set<std::int64_t>>();
+    const auto operations = finding["op-indices"].get<std::set<std::int64_t>>();
     for (const Op& op : history)
       if (operations.count(op.index) != 0) processes.insert(op.process);
     for (std::sregex_iterator at(text.begin(), text.end(), named), end; at != end; ++at)
@@ -154,7 +154,7 @@ void check_case(const LabelledCase& labelled) {
   CHECK_NOTHROW(require_workload(find_checker(labelled.workload), labelled.history));
   check_texts(labelled.history, result);
   // Every verdict other than valid has an explanation.
-  CHECK((result["valid"] == true || result.contains("explanations")));
+  CHECK((result["valid"] == true || result.contains("findings")));
 }
 
 bool is_valid(const LabelledCase& labelled, const std::string& model) {

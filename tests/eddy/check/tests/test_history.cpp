@@ -94,7 +94,7 @@ TEST_CASE("a sentence lists the operations that it names") {
   const Sentence sentence = "First " + client_of(op(17, "n0")) + ", then " + client_of(op(2, "")) +
                             ", and " + client_of(op(17, "n0")) + "." + mention(op(5, "n1"), "");
   CHECK(sentence.text == "First c4 of n0, then process 3, and c4 of n0.");
-  CHECK(sentence.operations == std::vector<std::int64_t>{17, 2, 5});
+  CHECK(sentence.op_indices == std::vector<std::int64_t>{17, 2, 5});
 }
 
 TEST_CASE("a quotation has at most 200 bytes and ends with a whole character") {

@@ -11,21 +11,22 @@ namespace {
 
 constexpr std::size_t initial_value = 0;  ///< the register's first value
 
-RegisterOp read_of(std::size_t value, std::size_t call, std::size_t end) {
-  return {RegisterOp::Kind::read, value, 0, call, end};
+RegisterOperation read_of(std::size_t value, std::size_t call, std::size_t end) {
+  return {RegisterOperation::Kind::read, value, 0, call, end};
 }
 
-RegisterOp write_of(std::size_t value, std::size_t call, std::optional<std::size_t> end) {
-  return {RegisterOp::Kind::write, value, 0, call, end};
+RegisterOperation write_of(std::size_t value, std::size_t call, std::optional<std::size_t> end) {
+  return {RegisterOperation::Kind::write, value, 0, call, end};
 }
 
-RegisterOp cas_of(std::size_t from, std::size_t to, std::size_t call,
-                  std::optional<std::size_t> end) {
-  return {RegisterOp::Kind::cas, to, from, call, end};
+RegisterOperation cas_of(std::size_t from, std::size_t to, std::size_t call,
+                         std::optional<std::size_t> end) {
+  return {RegisterOperation::Kind::cas, to, from, call, end};
 }
 
 /// Tries all orders.
-bool has_order(const std::vector<RegisterOp>& ops, std::vector<bool>& done, std::size_t held) {
+bool has_order(const std::vector<RegisterOperation>& ops, std::vector<bool>& done,
+               std::size_t held) {
   const auto is_left = [&](std::size_t i) { return !done[i] && ops[i].ret; };
   bool all_done = true;
   std::size_t first_end = SIZE_MAX;
@@ -39,7 +40,7 @@ bool has_order(const std::vector<RegisterOp>& ops, std::vector<bool>& done, std:
     if (done[i] || ops[i].call > first_end || !ops[i].is_enabled(held)) continue;
     done[i] = true;
     const bool found =
-        has_order(ops, done, ops[i].kind == RegisterOp::Kind::read ? held : ops[i].value);
+        has_order(ops, done, ops[i].kind == RegisterOperation::Kind::read ? held : ops[i].value);
     done[i] = false;
     if (found) return true;
   }
@@ -47,29 +48,30 @@ bool has_order(const std::vector<RegisterOp>& ops, std::vector<bool>& done, std:
 }
 
 /// A few processes, three values, and outcomes of which some are unknown.
-std::vector<RegisterOp> draw_ops(Random& random) {
+std::vector<RegisterOperation> draw_ops(Random& random) {
   constexpr std::size_t processes = 3;
   std::vector<std::optional<std::size_t>> open(processes);
-  std::vector<RegisterOp> ops;
+  std::vector<RegisterOperation> ops;
   std::size_t position = 0;
   for (const std::size_t events = 4 + random.below(12); position < events; ++position) {
     std::optional<std::size_t>& mine = open[random.below(processes)];
     if (mine) {
-      const bool is_lost = ops[*mine].kind != RegisterOp::Kind::read && random.chance(0.2);
+      const bool is_lost = ops[*mine].kind != RegisterOperation::Kind::read && random.chance(0.2);
       if (!is_lost) ops[*mine].ret = position;
       mine.reset();
       continue;
     }
-    RegisterOp op;
-    op.kind = static_cast<RegisterOp::Kind>(random.below(3));
+    RegisterOperation op;
+    op.kind = static_cast<RegisterOperation::Kind>(random.below(3));
     op.value = random.below(3);
     op.from = random.below(3);
     op.call = position;
     mine = ops.size();
     ops.push_back(op);
   }
-  std::erase_if(ops,
-                [](const RegisterOp& op) { return op.kind == RegisterOp::Kind::read && !op.ret; });
+  std::erase_if(ops, [](const RegisterOperation& op) {
+    return op.kind == RegisterOperation::Kind::read && !op.ret;
+  });
   return ops;
 }
 
@@ -94,7 +96,7 @@ TEST_CASE("operations that overlap may be in either order") {
 }
 
 TEST_CASE("an operation without an end takes effect once, late, or never") {
-  const RegisterOp lost = write_of(1, 0, std::nullopt);
+  const RegisterOperation lost = write_of(1, 0, std::nullopt);
   CHECK(check_linearizability({lost, read_of(0, 1, 2), read_of(1, 3, 4)}, initial_value).verdict ==
         Verdict::valid);
   CHECK(check_linearizability({lost, read_of(1, 1, 2), read_of(0, 3, 4)}, initial_value).verdict ==
@@ -109,7 +111,7 @@ TEST_CASE("the verdict is that of trying all orders") {
   int valid = 0;
   constexpr int histories = 20'000;
   for (int i = 0; i < histories; ++i) {
-    const std::vector<RegisterOp> ops = draw_ops(random);
+    const std::vector<RegisterOperation> ops = draw_ops(random);
     std::vector<bool> done(ops.size(), false);
     const bool expected = has_order(ops, done, initial_value);
     INFO("history " << i);
@@ -122,7 +124,7 @@ TEST_CASE("the verdict is that of trying all orders") {
 }
 
 TEST_CASE("orders are cut to their last 50 steps") {
-  std::vector<RegisterOp> ops;
+  std::vector<RegisterOperation> ops;
   for (std::size_t i = 0; i < 120'000; ++i) ops.push_back(write_of(i, 2 * i, 2 * i + 1));
   ops.push_back(read_of(0, 240'000, 240'001));
   const LinearizabilityResult found = check_linearizability(ops, initial_value);
@@ -136,7 +138,7 @@ TEST_CASE("orders are cut to their last 50 steps") {
 TEST_CASE("many operations without an end cost little") {
   // 1,000 operations, ten at a time, and 20 others that never end.
   Random random(3);
-  std::vector<RegisterOp> ops;
+  std::vector<RegisterOperation> ops;
   std::size_t position = 0;
   for (int i = 0; i < 20; ++i)
     ops.push_back(cas_of(random.below(5), random.below(5), position++, std::nullopt));

@@ -40,8 +40,8 @@ class PlainGraph {
     std::vector<EdgeType> types = {EdgeType::ww};
     if (kind.phenomenon >= Phenomenon::g1c) types.push_back(EdgeType::wr);
     if (kind.phenomenon == Phenomenon::g2) types.push_back(EdgeType::rw);
-    if (kind.order == Order::process) types.push_back(EdgeType::process);
-    if (kind.order == Order::realtime) types.push_back(EdgeType::realtime);
+    if (kind.order == ExtraEdges::process) types.push_back(EdgeType::process);
+    if (kind.order == ExtraEdges::realtime) types.push_back(EdgeType::realtime);
     Matrix reach = matrix(types);
     // For snapshot isolation, an rw step may only follow a step of another kind.
     if (kind.phenomenon == Phenomenon::nonadjacent)
@@ -112,7 +112,7 @@ std::string random_txns(Random& random) {
 
 TEST_CASE("cycles are found exactly where the definitions have them") {
   std::vector<CycleClass> classes;
-  for (const Order order : {Order::data_only, Order::process, Order::realtime})
+  for (const ExtraEdges order : {ExtraEdges::none, ExtraEdges::process, ExtraEdges::realtime})
     for (const Phenomenon phenomenon :
          {Phenomenon::g0, Phenomenon::g1c, Phenomenon::nonadjacent, Phenomenon::g2})
       classes.push_back({phenomenon, order});
@@ -153,7 +153,7 @@ TEST_CASE("one cycle is reported for each group of transactions") {
     const History ops = txn_history(script);
     const TxnHistory history = read_register_txns(ops);
     const TxnGraph graph = build_txn_graph(history, order_register_versions(history));
-    return find_cycles(graph, {{Phenomenon::g2, Order::data_only}}).size();
+    return find_cycles(graph, {{Phenomenon::g2, ExtraEdges::none}}).size();
   };
   const std::string fractured = "0 txn w x 1, w y 1 \n 1 txn r x, r y 1 \n";
   CHECK(count(fractured + "2 txn r x, r y 1") == 1);

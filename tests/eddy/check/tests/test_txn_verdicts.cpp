@@ -100,10 +100,10 @@ TEST_CASE("a cycle is explained step by step") {
         "null from key \"x\", which T1 replaced by 1. No order of the transactions "
         "allows this.");
   const CheckResult result = check_script(anomalies[0].history, "read-uncommitted");
-  const Details& details = result.findings.at("G0")[0].details;
-  CHECK(details.symptom == Symptom::cycle);
-  CHECK(details.key == "x");
-  CHECK(details.value == 1);
+  const Subject& subject = result.findings.at("G0")[0].subject;
+  CHECK(subject.symptom == Symptom::cycle);
+  CHECK(subject.key == "x");
+  CHECK(subject.value == 1);
 }
 
 TEST_CASE("other anomalies are explained in a sentence") {

@@ -59,14 +59,14 @@ TEST_CASE("all findings are counted, and the first ones listed") {
   CHECK(result.verdict() == Verdict::invalid);
   CHECK(result.count("b") == 11);
   CHECK(result.kinds() == std::vector<std::string>{"b"});
-  const Json explanations = to_json(result)["explanations"];
-  REQUIRE(explanations.size() == 9);
-  CHECK(explanations[0]["strict-only"] == true);
-  CHECK(explanations[0]["operations"] == Json::array({7}));
-  CHECK(explanations[0]["nodes"] == Json::array({"n0"}));
-  CHECK(explanations[1]["text"] == "sentence 0");
-  CHECK(explanations[1]["value"] == 0);
-  CHECK(explanations[8]["count"] == 4);
+  const Json findings = to_json(result)["findings"];
+  REQUIRE(findings.size() == 9);
+  CHECK(findings[0]["strict-only"] == true);
+  CHECK(findings[0]["op-indices"] == Json::array({7}));
+  CHECK(findings[0]["nodes"] == Json::array({"n0"}));
+  CHECK(findings[1]["text"] == "sentence 0");
+  CHECK(findings[1]["value"] == 0);
+  CHECK(findings[8]["count"] == 4);
 }
 
 TEST_CASE("if Maelstrom's checker gives up, what was found before is strict-only") {

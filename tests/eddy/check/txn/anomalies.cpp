@@ -185,11 +185,11 @@ Models find_models(const Strings& names) {
 std::vector<CycleClass> forbidden_cycles(const Models& models) {
   using enum Phenomenon;
   std::vector<CycleClass> classes;
-  for (const Order order : {Order::data_only, Order::process, Order::realtime})
+  for (const ExtraEdges order : {ExtraEdges::none, ExtraEdges::process, ExtraEdges::realtime})
     for (const Phenomenon phenomenon : {g0, g1c, nonadjacent, g2})
       if (std::ranges::any_of(models, [&](const auto& model) {
             return phenomenon <= model.forbidden_cycles.phenomenon &&
-                   (order == Order::data_only || order == model.forbidden_cycles.order);
+                   (order == ExtraEdges::none || order == model.forbidden_cycles.order);
           }))
         classes.push_back({phenomenon, order});
   return classes;
@@ -198,9 +198,9 @@ std::vector<CycleClass> forbidden_cycles(const Models& models) {
 }  // namespace
 
 const std::vector<ConsistencyModel>& consistency_models() {
-  constexpr Order data = Order::data_only;
-  constexpr Order session = Order::process;
-  constexpr Order strong = Order::realtime;
+  constexpr ExtraEdges data = ExtraEdges::none;
+  constexpr ExtraEdges session = ExtraEdges::process;
+  constexpr ExtraEdges strong = ExtraEdges::realtime;
   using enum Phenomenon;
   static const std::vector<ConsistencyModel> models = {
       // name, aliases, forbidden cycles, forbids: internal, lost-update, causality
@@ -262,9 +262,9 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
   const std::vector<CycleClass> classes = forbidden_cycles(models);
   for (const Cycle& cycle : find_cycles(graph, classes)) add_cycle(history, order, cycle, result);
   bool has_edges = graph.has_data_edges;
-  for (const CycleClass kind : classes)
-    has_edges |= (kind.order == Order::process && graph.has_process_edges) ||
-                 (kind.order == Order::realtime && graph.has_realtime_edges);
+  for (const CycleClass cycle_class : classes)
+    has_edges |= (cycle_class.order == ExtraEdges::process && graph.has_process_edges) ||
+                 (cycle_class.order == ExtraEdges::realtime && graph.has_realtime_edges);
   if (!has_edges) {
     // Maelstrom's verdict is then invalid for registers, and at best unknown for lists.
     result.add("empty-transaction-graph",

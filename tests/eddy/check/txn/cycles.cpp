@@ -20,29 +20,29 @@ struct PathState {
 };
 
 /// Whether a path of this class may leave the state by an edge of this type.
-bool allows(CycleClass kind, PathState state, EdgeType type) {
-  if (type == EdgeType::process) return kind.order == Order::process;
-  if (type == EdgeType::realtime) return kind.order == Order::realtime;
-  if (type == EdgeType::wr) return kind.phenomenon >= Phenomenon::g1c;
+bool allows(CycleClass cycle_class, PathState state, EdgeType type) {
+  if (type == EdgeType::process) return cycle_class.order == ExtraEdges::process;
+  if (type == EdgeType::realtime) return cycle_class.order == ExtraEdges::realtime;
+  if (type == EdgeType::wr) return cycle_class.phenomenon >= Phenomenon::g1c;
   if (type != EdgeType::rw) return true;
-  return kind.phenomenon == Phenomenon::g2 ||
-         (kind.phenomenon == Phenomenon::nonadjacent && !state.after_rw);
+  return cycle_class.phenomenon == Phenomenon::g2 ||
+         (cycle_class.phenomenon == Phenomenon::nonadjacent && !state.after_rw);
 }
 
 /// Returns the state that the edge leads to.
-PathState next_state(CycleClass kind, const Digraph::Edge& edge) {
+PathState next_state(CycleClass cycle_class, const Digraph::Edge& edge) {
   const bool is_rw = edge.type == EdgeType::rw || edge.type == EdgeType::auxiliary;
-  return {edge.to, is_rw && kind.phenomenon == Phenomenon::nonadjacent};
+  return {edge.to, is_rw && cycle_class.phenomenon == Phenomenon::nonadjacent};
 }
 
 /// Returns the strongly connected component of each state. This is Tarjan's algorithm with an
 /// explicit stack, because the recursion could be as deep as the history is long.
-std::vector<int> state_components(const Digraph& graph, CycleClass kind) {
+std::vector<int> state_components(const Digraph& graph, CycleClass cycle_class) {
   constexpr int none = -1;
   const int state_count = 2 * graph.node_count();
   std::vector<int> index(state_count, none);  // in order of discovery
   std::vector<int> low(state_count, 0);
-  std::vector<int> component(state_count, none);
+  std::vector<int> component_of(state_count, none);
   std::vector<int> unassigned;                      // discovered states without a component
   std::vector<std::pair<int, std::size_t>> frames;  // a state, and its next edge
   int next_index = 0;
@@ -57,8 +57,8 @@ std::vector<int> state_components(const Digraph& graph, CycleClass kind) {
     frames.pop_back();
     if (!frames.empty()) low[frames.back().first] = std::min(low[frames.back().first], low[state]);
     if (low[state] != index[state]) return;
-    while (component[state] == none) {
-      component[unassigned.back()] = next_component;
+    while (component_of[state] == none) {
+      component_of[unassigned.back()] = next_component;
       unassigned.pop_back();
     }
     ++next_component;
@@ -74,15 +74,15 @@ std::vector<int> state_components(const Digraph& graph, CycleClass kind) {
         continue;
       }
       const Digraph::Edge& edge = edges[frames.back().second++];
-      if (!allows(kind, state, edge.type)) continue;
-      const int to = next_state(kind, edge).id();
+      if (!allows(cycle_class, state, edge.type)) continue;
+      const int to = next_state(cycle_class, edge).id();
       if (index[to] == none)
         enter(to);
-      else if (component[to] == none)
+      else if (component_of[to] == none)
         low[state.id()] = std::min(low[state.id()], index[to]);
     }
   }
-  return component;
+  return component_of;
 }
 
 /// A path over states may visit a transaction twice. Returns the part between the two visits, which
@@ -99,8 +99,8 @@ std::vector<Dependency> first_loop(const std::vector<Dependency>& path) {
 
 /// Returns the shortest cycle through the transaction, which must lie on one. `component` is the
 /// result of state_components().
-std::vector<Dependency> shortest_cycle(const TxnGraph& graph, CycleClass kind,
-                                       const std::vector<int>& component, int txn) {
+std::vector<Dependency> shortest_cycle(const TxnGraph& graph, CycleClass cycle_class,
+                                       const std::vector<int>& component_of, int txn) {
   struct Arrival {
     int previous;
     EdgeType type;
@@ -113,9 +113,9 @@ std::vector<Dependency> shortest_cycle(const TxnGraph& graph, CycleClass kind,
     const int from = queue.front();
     queue.pop_front();
     for (const Digraph::Edge& edge : graph.digraph.edges(PathState::of(from).node)) {
-      if (!allows(kind, PathState::of(from), edge.type)) continue;
-      const int to = next_state(kind, edge).id();
-      if (component[to] != component[start]) continue;
+      if (!allows(cycle_class, PathState::of(from), edge.type)) continue;
+      const int to = next_state(cycle_class, edge).id();
+      if (component_of[to] != component_of[start]) continue;
       if (!arrivals.try_emplace(to, Arrival{from, edge.type}).second) continue;
       if (graph.is_txn(edge.to))
         queue.push_back(to);
@@ -140,39 +140,41 @@ std::vector<Dependency> shortest_cycle(const TxnGraph& graph, CycleClass kind,
 }
 
 /// Returns the shortest cycle through a sample of the transactions.
-std::vector<Dependency> short_cycle(const TxnGraph& graph, CycleClass kind,
-                                    const std::vector<int>& component,
+std::vector<Dependency> short_cycle(const TxnGraph& graph, CycleClass cycle_class,
+                                    const std::vector<int>& component_of,
                                     const std::vector<int>& txns) {
   constexpr std::size_t max_tries = 16;
   std::vector<Dependency> best;
   const std::size_t stride = std::max<std::size_t>(1, txns.size() / max_tries);
   for (std::size_t i = 0; i < txns.size() && best.size() != 2; i += stride) {
-    std::vector<Dependency> cycle = shortest_cycle(graph, kind, component, txns[i]);
+    std::vector<Dependency> cycle = shortest_cycle(graph, cycle_class, component_of, txns[i]);
     if (best.empty() || cycle.size() < best.size()) best = std::move(cycle);
   }
   return best;
 }
 
 /// Returns the transactions of each cyclic component, unless it has a known cycle of this class.
-std::map<int, std::vector<int>> new_groups(const TxnGraph& graph, const std::vector<int>& component,
-                                           const std::vector<Cycle>& known, CycleClass kind) {
-  std::vector<int> sizes(component.size());
-  for (int state = 0; state < 2 * graph.txn_count; ++state) ++sizes[component[state]];
-  std::map<int, std::vector<int>> groups;
+std::map<int, std::vector<int>> new_components(const TxnGraph& graph,
+                                               const std::vector<int>& component_of,
+                                               const std::vector<Cycle>& known,
+                                               CycleClass cycle_class) {
+  std::vector<int> sizes(component_of.size());
+  for (int state = 0; state < 2 * graph.txn_count; ++state) ++sizes[component_of[state]];
+  std::map<int, std::vector<int>> components;
   for (int txn = 0; txn < graph.txn_count; ++txn) {
-    const int group = component[PathState{txn}.id()];
-    if (sizes[group] > 1) groups[group].push_back(txn);
+    const int component = component_of[PathState{txn}.id()];
+    if (sizes[component] > 1) components[component].push_back(txn);
   }
   for (const Cycle& cycle : known)
-    if (cycle.cycle_class.within(kind))
-      groups.erase(component[PathState{cycle.steps[0].from}.id()]);
-  return groups;
+    if (cycle.cycle_class.within(cycle_class))
+      components.erase(component_of[PathState{cycle.steps[0].from}.id()]);
+  return components;
 }
 
 }  // namespace
 
-std::vector<int> strong_components(const Digraph& graph, CycleClass kind) {
-  const std::vector<int> of_states = state_components(graph, kind);
+std::vector<int> strong_components(const Digraph& graph, CycleClass cycle_class) {
+  const std::vector<int> of_states = state_components(graph, cycle_class);
   std::vector<int> of_nodes;
   for (int node = 0; node < graph.node_count(); ++node)
     of_nodes.push_back(of_states[PathState{node}.id()]);
@@ -194,19 +196,19 @@ void TxnGraph::end_txn(int txn) {
 
 std::vector<Cycle> find_cycles(const TxnGraph& graph, const std::vector<CycleClass>& classes) {
   std::vector<Cycle> cycles;
-  for (const CycleClass kind : classes) {
-    const std::vector<int> component = state_components(graph.digraph, kind);
-    for (const auto& [group, txns] : new_groups(graph, component, cycles, kind))
-      cycles.push_back({kind, short_cycle(graph, kind, component, txns)});
+  for (const CycleClass cycle_class : classes) {
+    const std::vector<int> component_of = state_components(graph.digraph, cycle_class);
+    for (const auto& [component, txns] : new_components(graph, component_of, cycles, cycle_class))
+      cycles.push_back({cycle_class, short_cycle(graph, cycle_class, component_of, txns)});
   }
-  for (const CycleClass kind : classes) {
-    if (kind.phenomenon != Phenomenon::g1c || graph.self_readers.empty()) continue;
-    const std::vector<int> component =
-        state_components(graph.digraph, {Phenomenon::g2, kind.order});
-    auto groups = new_groups(graph, component, cycles, kind);
+  for (const CycleClass cycle_class : classes) {
+    if (cycle_class.phenomenon != Phenomenon::g1c || graph.self_readers.empty()) continue;
+    const std::vector<int> component_of =
+        state_components(graph.digraph, {Phenomenon::g2, cycle_class.order});
+    auto components = new_components(graph, component_of, cycles, cycle_class);
     for (const int txn : graph.self_readers)
-      if (groups.erase(component[PathState{txn}.id()]) > 0)
-        cycles.push_back({kind, {{txn, txn, EdgeType::wr}}});
+      if (components.erase(component_of[PathState{txn}.id()]) > 0)
+        cycles.push_back({cycle_class, {{txn, txn, EdgeType::wr}}});
   }
   return cycles;
 }

@@ -27,17 +27,17 @@ enum class Phenomenon : std::uint8_t {
 };
 
 /// The edges that a cycle may contain besides data dependencies.
-enum class Order : std::uint8_t { data_only, process, realtime };
+enum class ExtraEdges : std::uint8_t { none, process, realtime };
 
 /// A class of cycles. Each consistency model forbids one class.
 struct CycleClass {
   Phenomenon phenomenon = Phenomenon::g0;
-  Order order = Order::data_only;
+  ExtraEdges order = ExtraEdges::none;
 
   /// Whether every cycle of this class also belongs to the other.
   bool within(CycleClass other) const {
-    return phenomenon <= other.phenomenon &&
-           (order == Order::data_only || order == other.order || other.order == Order::realtime);
+    return phenomenon <= other.phenomenon && (order == ExtraEdges::none || order == other.order ||
+                                              other.order == ExtraEdges::realtime);
   }
 };
 
@@ -67,7 +67,7 @@ class Digraph {
 
 /// Returns the strongly connected component of each node, using only the paths that the class
 /// allows. Takes linear time (Tarjan 1972).
-std::vector<int> strong_components(const Digraph& graph, CycleClass kind);
+std::vector<int> strong_components(const Digraph& graph, CycleClass cycle_class);
 
 /// The dependencies between transactions. Nodes below txn_count are transactions. The others are
 /// helper nodes, which keep the graph's size linear when many transactions precede many others.
@@ -104,7 +104,7 @@ struct Cycle {
   std::vector<Dependency> steps;
 };
 
-/// Searches for cycles of these classes, which must be sorted by Order and then by Phenomenon.
+/// Searches for cycles of these classes, which must be sorted by ExtraEdges and then by Phenomenon.
 /// Returns one short cycle per strongly connected component, unless the component has a cycle of an
 /// earlier class. The graph has a cycle in a class if and only if a returned cycle is within() it.
 ///

@@ -267,7 +267,7 @@ std::vector<KeyedElement> list_elements(const Op& op) {
 
 Checker list_append_checker() {
   return {.name = "txn-list-append",
-          .operations = {"txn"},
+          .operation_names = {"txn"},
           .check = check_txn_list_append,
           .reply_matches = txn_reply_matches,
           .keys_of = keys_of_txn,

@@ -173,10 +173,10 @@ void find_overwrite(const Op& read, const Json& key, const Json& value,
 
 /// The final reads of a register must be equal. They must not return an overwritten value, or null
 /// if the register had a value.
-void check_final_registers(const CrashHistory& reads, CheckResult& result) {
+void check_final_registers(const CrashHistory& history, CheckResult& result) {
   std::map<Json, std::map<std::string, RegisterUse>> uses;  // by key and node
   std::map<Json, Sentence> proofs;                          // by key: evidence that it had a value
-  for (const Operation& op : reads.main_phase)
+  for (const Operation& op : history.main_phase)
     for (const Json& step : op.completion.value) {
       const Json& key = step[1];
       const Json& value = step[2];
@@ -192,7 +192,7 @@ void check_final_registers(const CrashHistory& reads, CheckResult& result) {
       use.last_written = value;
     }
   std::map<Json, std::pair<const Op*, Json>> first_reads;  // by key
-  for (const auto& [node, ops] : reads.by_node)
+  for (const auto& [node, ops] : history.by_node)
     for (const Json& step : ops.back()->value) {
       const Op& read = *ops.back();
       const Json& key = step[1];
@@ -213,7 +213,7 @@ void check_final_registers(const CrashHistory& reads, CheckResult& result) {
 CheckResult check_register_propagation(const History& history, const NetworkInfo& network) {
   StaleReads stale(history, network, 5s, 5s);
   std::map<Json, std::int64_t> written_ns;  // by key: when its first write was acknowledged
-  for (const auto& [invocation, completion] : completed_ops(history)) {
+  for (const auto& [invocation, completion] : completed_operations(history)) {
     if (completion.type != OpType::ok) continue;
     for (const Json& micro_op : completion.value) {
       const Json& key = micro_op[1];
@@ -253,7 +253,7 @@ VersionOrder order_register_versions(const TxnHistory& history) {
 
 Checker rw_register_checker() {
   return {.name = "txn-rw-register",
-          .operations = {"txn"},
+          .operation_names = {"txn"},
           .check = check_txn_rw_register,
           .reply_matches = txn_reply_matches,
           .keys_of = keys_of_txn,

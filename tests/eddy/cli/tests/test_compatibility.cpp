@@ -217,9 +217,9 @@ bool ends(const std::string& marker) {
 }
 
 /// An interpreter may take longer to start on a busy machine than eddy or its clients wait.
-bool started_too_late(const StrangerRun& outcome) {
-  return contains(outcome.output, "did not reply to init within 10 s") ||
-         contains(outcome.output, "operations succeeded: ");
+bool started_too_late(const StrangerRun& result) {
+  return contains(result.output, "did not reply to init within 10 s") ||
+         contains(result.output, "operations succeeded: ");
 }
 
 /// Runs several at a time, as each of them mostly waits.
@@ -256,11 +256,11 @@ void check_all(const std::vector<Stranger>& all, const std::string& options, int
   const std::vector<StrangerRun> outcomes = run_all(all.size(), run);
   for (std::size_t i = 0; i < all.size(); ++i) {
     const bool may_be_busy = outcomes[i].status != all[i].status && started_too_late(outcomes[i]);
-    const StrangerRun outcome = may_be_busy ? run(i) : outcomes[i];
-    INFO(all[i].program << " " << all[i].test << "\n" << outcome.output);
-    CHECK(outcome.status == all[i].status);
+    const StrangerRun result = may_be_busy ? run(i) : outcomes[i];
+    INFO(all[i].program << " " << all[i].test << "\n" << result.output);
+    CHECK(result.status == all[i].status);
     for (const std::string& text : all[i].says)
-      CHECK(contains(first_lines(outcome.output, lines), text));
+      CHECK(contains(first_lines(result.output, lines), text));
     CHECK(ends(marker(i)));
   }
   fs::remove_all(directory);

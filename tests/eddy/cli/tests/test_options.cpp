@@ -41,7 +41,7 @@ TEST_CASE("invalid options are refused with the reason") {
   CHECK(contains(error([](TestOptions& o) { o.bin = ""; }), "--bin"));
   CHECK(contains(error([](TestOptions& o) { o.bin = "/nowhere"; }), "/nowhere"));
   CHECK(contains(error([](TestOptions& o) { o.bin = "/etc/passwd"; }), "chmod +x /etc/passwd"));
-  CHECK(contains(error([](TestOptions& o) { o.faults = {FaultId::skew}; }), "--simulate"));
+  CHECK(contains(error([](TestOptions& o) { o.faults = {FaultKind::skew}; }), "--simulate"));
   CHECK(contains(error([](TestOptions& o) { o.concurrency = "2x"; }), "--concurrency"));
   CHECK(contains(error([](TestOptions& o) {
                    o.node_count = 1;
@@ -53,7 +53,7 @@ TEST_CASE("invalid options are refused with the reason") {
 TEST_CASE("a strict test with kill needs a node that survives it") {
   for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
     TestOptions options = simulation_options(workload);
-    options.faults = {FaultId::kill};
+    options.faults = {FaultKind::kill};
     const bool is_kafka = options.workload == "kafka";
     options.node_arguments = is_kafka ? Strings{"--acks", "local"} : Strings{};
     CHECK(error_of(options) == "");
@@ -66,7 +66,7 @@ TEST_CASE("a strict test with kill needs a node that survives it") {
 
 TEST_CASE("the numbers of operations are written as ranges") {
   TestOptions options;
-  options.operations = {0, 1, 2, 3, 4, 9, 17, 18};
+  options.selected_operations = {0, 1, 2, 3, 4, 9, 17, 18};
   const Flag flag = test_flags(options, {"operations"}).at(0);
   CHECK(flag.text() == "0-4,9,17-18");
   for (const char* text : {"0-4,9,17-18", "7", "none"}) {
@@ -80,7 +80,7 @@ TEST_CASE("the numbers of operations are written as ranges") {
 TEST_CASE("the values of a repeated list are concatenated") {
   TestOptions options;
   parse_flags({"--nemesis=kill", "--nemesis=loss,pause"}, test_flags(options));
-  CHECK(options.faults == Faults{FaultId::kill, FaultId::loss, FaultId::pause});
+  CHECK(options.faults == FaultKinds{FaultKind::kill, FaultKind::loss, FaultKind::pause});
 }
 
 TEST_CASE("a flag is true or false") {
@@ -117,7 +117,7 @@ TEST_CASE("the command that repeats a test leaves out defaults") {
   options.seed = 9;
   options.node_count = 3;
   options.rate = 0.5;
-  options.faults = {FaultId::partition, FaultId::kill};
+  options.faults = {FaultKind::partition, FaultKind::kill};
   options.node_arguments = {"--flag", "it's"};
   const std::string command = command_line(options);
   CHECK(command.substr(command.find(" test ")) ==

@@ -17,7 +17,7 @@ TEST_CASE("virtual time runs callbacks by their time, and then in the order of t
   loop.run();
   CHECK(order == "abc");
   CHECK(loop.now() == 3s);
-  CHECK(loop.lag() == 0ms);
+  CHECK(loop.max_timer_delay() == 0ms);
 }
 
 TEST_CASE("a loop in real time measures how late it runs") {
@@ -25,5 +25,5 @@ TEST_CASE("a loop in real time measures how late it runs") {
   loop.after(0ms, [] { std::this_thread::sleep_for(30ms); });
   loop.after(10ms, [&] { loop.stop(); });
   loop.run();
-  CHECK(loop.lag() >= 19ms);
+  CHECK(loop.max_timer_delay() >= 19ms);
 }

@@ -33,7 +33,7 @@ std::vector<std::set<std::string>> views(const Strings& all, const Cut& cut) {
 }
 
 /// Injects a fault into a cluster of `count` nodes, and returns the value that the history records.
-Json draw_fault(FaultId id, int count, Random& random) {
+Json draw_fault(FaultKind kind, int count, Random& random) {
   VirtualLoop loop;
   Network network(loop, Random(1), {});
   Cluster cluster(loop, network, nodes(count),
@@ -43,14 +43,14 @@ Json draw_fault(FaultId id, int count, Random& random) {
                   });
   Json recorded;
   const auto record = [&](const std::string&, const Json& value) { recorded = value; };
-  inject(fault_kind(id), {loop, network, cluster, 1s, 0, 0, record}, random);
+  inject(fault_spec(kind), {loop, network, cluster, 1s, 0, 0, record}, random);
   return recorded;
 }
 
 /// Draws partitions until one has this shape.
 Cut partition_of(const std::string& shape, int count, Random& random) {
   for (;;) {
-    const Json drawn = draw_fault(FaultId::partition, count, random);
+    const Json drawn = draw_fault(FaultKind::partition, count, random);
     if (drawn["shape"] == shape) return drawn["cut"].get<Cut>();
   }
 }
@@ -97,8 +97,8 @@ TEST_CASE("all shapes of partitions are drawn") {
   std::map<std::string, int> shapes;
   std::set<std::string> one_way_shapes;
   for (int i = 0; i < 400; ++i) {
-    ++shapes[draw_fault(FaultId::partition, 5, random)["shape"].get<std::string>()];
-    const Json one_way = draw_fault(FaultId::one_way, 5, random);
+    ++shapes[draw_fault(FaultKind::partition, 5, random)["shape"].get<std::string>()];
+    const Json one_way = draw_fault(FaultKind::one_way, 5, random);
     one_way_shapes.insert(one_way["shape"].get<std::string>());
     const Cut cut = one_way["cut"].get<Cut>();
     for (const auto& [from, to] : cut) REQUIRE(cut.count({to, from}) == 0);
@@ -113,7 +113,7 @@ TEST_CASE("pause and kill affect one node, a minority, a majority or all") {
   std::map<std::size_t, int> counts;
   std::map<std::string, int> hits;
   for (int i = 0; i < 400; ++i) {
-    const Strings targets = draw_fault(FaultId::kill, 5, random).get<Strings>();
+    const Strings targets = draw_fault(FaultKind::kill, 5, random).get<Strings>();
     ++counts[targets.size()];
     for (const std::string& node : targets) ++hits[node];
   }
@@ -138,7 +138,7 @@ TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") 
     changes.push_back(loop.now());
   };
   Nemesis nemesis({loop, network, cluster, 10s, 0, 0, record}, Random(5));
-  nemesis.start({FaultId::kill});
+  nemesis.start({FaultKind::kill});
   run_until(loop, 10'000s);
   CHECK((changes.size() > 900 && changes.size() < 1100));
   CHECK(changes[0] >= 100s);  // not before all nodes are up
@@ -164,7 +164,7 @@ TEST_CASE("a fault lasts from its beginning to its end") {
                                                        .fault("start")
                                                        .history());
   REQUIRE(spans.size() == 3);
-  CHECK(spans[0].kind->name == "partition");
+  CHECK(spans[0].spec->name == "partition");
   CHECK(spans[0].began_ns == 1'000'000);
   CHECK(spans[0].ended_ns == 4'000'000);
   CHECK(spans[0].value == cut);
@@ -186,7 +186,7 @@ TEST_CASE("the effect of a fault on a node is described") {
   const Json cut = Json::parse(R"({"cut":[["n0","n1"], ["n1","n0"], ["n0","n2"]]})");
   const auto effect = [](const char* fault, const Json& value, const char* node) {
     const History history =
-        Script().fault(fault_kind(faults_named({fault})[0]).begin_f, value).history();
+        Script().fault(fault_spec(faults_named({fault})[0]).begin_f, value).history();
     return fault_spans(history).at(0).effect_on(node);
   };
   CHECK(effect("partition", cut, "n0") == "cut off from n1, unable to send to n2");

@@ -164,7 +164,7 @@ TEST_CASE("traffic is counted separately for clients and servers") {
   ends.send("c1", "n0", "x");
   ends.run();
   Traffic traffic = ends.network.traffic();
-  traffic.operations = 2;
+  traffic.operation_count = 2;
   const Json net = traffic.to_json();
   CHECK(net["servers"]["msg-count"] == 3);
   CHECK(net["servers"]["msgs-per-op"] == 1.5);
@@ -200,7 +200,7 @@ TEST_CASE("the bytes of bodies between servers are counted") {
   ends.network.send({"n0", "svc", body});
   ends.network.send({"n0", "c1", body});
   Traffic traffic = ends.network.traffic();
-  traffic.operations = 2;
+  traffic.operation_count = 2;
   CHECK(traffic.to_json()["servers"]["bytes"] == 2 * dump_json(body).size());
   CHECK(traffic.to_json()["servers"]["bytes-per-op"] == dump_json(body).size());
 }

@@ -76,7 +76,7 @@ TEST_CASE("a node often wakes from a targeted pause into a partition that began 
   std::size_t pauses = 0, cut_off = 0;
   for (std::size_t i = 0; i + 1 < faults.size(); ++i) {
     const FaultSpan &pause = faults[i], &next = faults[i + 1];
-    if (pause.kind->name != "pause") continue;
+    if (pause.spec->name != "pause") continue;
     ++pauses;
     cut_off += next.began_ns < pause.ended_ns && pause.ended_ns < next.ended_ns &&
                Time(next.began_ns - pause.began_ns) <= 256ms;
@@ -89,7 +89,7 @@ TEST_CASE("a targeted partition hits a rare message, and a node that replies to 
   std::size_t restarts = 0;
   for (std::size_t i = 0; i + 1 < faults.size(); ++i) {
     const FaultSpan &cut = faults[i], &kill = faults[i + 1];
-    restarts += cut.kind->name == "partition" && Time(kill.began_ns - cut.began_ns) < 2ms &&
+    restarts += cut.spec->name == "partition" && Time(kill.began_ns - cut.began_ns) < 2ms &&
                 Time(kill.ended_ns - kill.began_ns) == 1ms && kill.value[0] != "n3";
   }
   CHECK(restarts > 3);

@@ -148,7 +148,7 @@ void TracedNode::wake_soon() {
   next_wake_ = std::min(next_wake_, event_loop_.now() + random.between(Time(0), max_wake_delay));
 }
 
-void TracedNode::on_wake() {
+void TracedNode::before_wake_check() {
   next_wake_ = Time::max();
   const auto is_busy = [](const auto& thread) {
     return thread->state() == ThreadState::ready ||

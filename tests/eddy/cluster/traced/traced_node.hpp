@@ -105,7 +105,7 @@ class TracedNode : public ProcessHost {
   void wake_soon();
   bool is_wake_due() const { return next_wake_ <= event_loop_.now(); }
   /// Call just before performing that check.
-  void on_wake();
+  void before_wake_check();
   void on_output_checked() { next_read_ = Time::max(); }
   void record_print() { ++prints_; }
 

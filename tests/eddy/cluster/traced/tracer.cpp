@@ -56,7 +56,7 @@ std::string register_state(pid_t tid) {
 /// interrupts the tracer's waits every few milliseconds, so that it can check the running thread.
 class SpinDetector {
  public:
-  struct Outcome {
+  struct Decision {
     Time max_pause{0};             ///< for TracedThread::preempt(); 0 lets it continue
     std::optional<int> stop = {};  ///< its wait status, if it has reached another stop
   };
@@ -109,7 +109,7 @@ class SpinDetector {
 
   /// Preempts a thread that busy-waits or has exhausted its time slice. Any other thread continues
   /// undisturbed, because the moment of this interrupt differs from run to run.
-  Outcome on_interrupt(TracedThread& thread) {
+  Decision on_interrupt(TracedThread& thread) {
     TracedNode& node = thread.node;
     Usage& usage = usage_[thread.tid];
     const bool reads_clock = thread.count_clock_reads();
@@ -142,7 +142,7 @@ class SpinDetector {
 
   /// Preempts the thread if its registers cycle through the same states, which means that it waits
   /// for another thread. It stops in the smallest of these states, so that runs are deterministic.
-  Outcome step_through_loop(TracedThread& thread, Usage& usage) {
+  Decision step_through_loop(TracedThread& thread, Usage& usage) {
     was_stopped_ = true;  // the steps do not count as its CPU time
     std::set<std::string> states;
     for (int step = 1, last_new = 0; step <= max_loop_steps; ++step) {
@@ -159,7 +159,7 @@ class SpinDetector {
     return {};
   }
 
-  Outcome preempt(Usage& usage, Time max_pause) {
+  Decision preempt(Usage& usage, Time max_pause) {
     usage.busy_waits = true;
     was_stopped_ = true;  // the next process to run has a different CPU clock
     return {.max_pause = max_pause};
@@ -284,7 +284,7 @@ class Tracer : public TracedLoop {
 
   /// Lets the threads that the kernel has woken finish their system calls.
   void wake(TracedNode& node) {
-    node.on_wake();
+    node.before_wake_check();
     for (std::size_t i = 0; i < node.threads().size(); ++i) {
       TracedThread& thread = *node.threads()[i];
       if (thread.state() != ThreadState::blocked) continue;

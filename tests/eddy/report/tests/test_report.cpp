@@ -58,15 +58,15 @@ std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faul
   trial.test.nodes = {"n0", "n1"};
   trial.history = history;
   for (const int value : {7, 8})
-    trial.outcome.explanations.push_back(
+    trial.result.explanations.push_back(
         {{"lost", "it is", {}, {"n1"}, {nullptr, value, Symptom::missing_value}}, ""});
   MessageLog log;
   log_message(log, {"c1", "n0", {{"type", "broadcast"}, {"message", 7}}}, 0s);
   for (int i = 0; i < attempts; ++i)
     log_message(log, {"n0", "n1", body}, i * 1s, faults.cut.empty());
-  trial.outcome = diagnose(trial, log);
+  trial.result = diagnose(trial, log);
   std::vector<std::string> causes;
-  for (const Explanation& each : trial.outcome.explanations) causes.push_back(each.cause);
+  for (const Explanation& each : trial.result.explanations) causes.push_back(each.cause);
   return causes;
 }
 
@@ -75,7 +75,7 @@ using PartStatus = SuitePart::Status;
 SuitePart part_with(const Json& results, const std::vector<Metric>& limits = {}) {
   SuitePart part;
   part.limits = limits;
-  set_results(parse_results(results), part);
+  judge_part(parse_results(results), part);
   return part;
 }
 
@@ -136,7 +136,7 @@ TEST_CASE("a report leaves long values out, but not those of findings") {
   const auto read = [&](int index) {
     return R"({"index":)" + std::to_string(index) + R"(,"value":)" + list + "}\n";
   };
-  const Json results = {{"explanations", {{{"operations", {5}}}}}};
+  const Json results = {{"explanations", {{{"op-indices", {5}}}}}};
   CHECK(history_for_page(read(4) + read(5), results) ==
         "{\"index\":4,\"value\":\"(20022 bytes)\"}\n" + read(5));
 }
@@ -183,10 +183,10 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
     Trial trial;
     trial.history = Script().read(1, value).history();
     trial.history.back().node = "n1";
-    trial.outcome.explanations.push_back(
+    trial.result.explanations.push_back(
         {{"final-read", "", {1}, {"n1"}, {nullptr, value, Symptom::low_sum}}, ""});
-    trial.outcome = diagnose(trial, log);
-    return trial.outcome.explanations[0].cause;
+    trial.result = diagnose(trial, log);
+    return trial.result.explanations[0].cause;
   };
   CHECK(contains(cause_if_read(1),
                  "seq-kv gave n1 a stale read: 1 for key \"k\", whose value was 2"));
@@ -203,13 +203,13 @@ TEST_CASE("the messages tell where a skipped message was") {
                       .ok(0)
                       .history();
   for (Op& op : trial.history) op.node = "n" + std::to_string(op.process);
-  trial.outcome.explanations.push_back(
+  trial.result.explanations.push_back(
       {{"poll-skip", "", {2}, {"n1"}, {"3", 7, Symptom::skipped_message}}, ""});
   MessageLog log;
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-3"}, {"value", 7}}}, 5ms);
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-13"}, {"value", 7}}}, 6ms);
-  trial.outcome = diagnose(trial, log);
-  const Explanation& skip = trial.outcome.explanations[0];
+  trial.result = diagnose(trial, log);
+  const Explanation& skip = trial.result.explanations[0];
   CHECK(contains(skip.text, "n0 received message 7 before the poll, and acknowledged it after"));
   CHECK(contains(skip.text, "arrived after the poll: n0 -> lin-kv"));
   CHECK(skip.message == 0U);
@@ -221,18 +221,18 @@ TEST_CASE("the failure of a node that died names the last message that it receiv
   log_message(log, {"c2", "n0", {{"type", "poll"}}}, 2s);
   log_message(log, {"n1", "n0", {{"type", "lost"}}}, 3s, false);
   Trial trial;
-  Outcome& results = trial.outcome;
+  TrialResult& results = trial.result;
   results.error = "n0 exited";
   results.node_failure = FailureKind::exited;
   results.explanations.push_back({{"node failure", "", {}, {"n0"}}, "error"});
-  trial.outcome = diagnose(trial, log);
+  trial.result = diagnose(trial, log);
   CHECK(contains(results.error, R"(received, from c2: {"type":"poll"})"));
 }
 
 TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a named operation") {
   Trial trial;
   trial.history = Script().at_ms(500).invoke(0, "write").at_ms(520).ok(0).history();
-  trial.outcome.explanations.push_back({{"wrong", "", {1}, {}}, ""});
+  trial.result.explanations.push_back({{"wrong", "", {1}, {}}, ""});
   MessageLog log;
   for (int i = 0; i < 500; ++i)
     log_message(log, {"n0", "n1", {{"type", "append"}, {"round", i}, {"term", 1 + i / 400}}},
@@ -253,15 +253,15 @@ TEST_CASE("timeouts that no fault explains are listed first") {
     const MessageLog log;
     Trial trial;
     trial.was_explored = was_explored;
-    trial.outcome.verdict = Verdict::invalid;
-    trial.outcome.explanations.push_back(
+    trial.result.verdict = Verdict::invalid;
+    trial.result.explanations.push_back(
         {{"lost", "", {}, {}, {nullptr, 7, Symptom::missing_value}}, ""});
     trial.history = script.history();
     for (Op& op : trial.history)
       if (op.process != nemesis_process) op.node = "n0";
     trial.history.back().error = "net-timeout";
-    trial.outcome = diagnose(trial, log);
-    return trial.outcome.explanations[0].text;
+    trial.result = diagnose(trial, log);
+    return trial.result.explanations[0].text;
   };
   const Script timeout = Script().at_ms(5).invoke(0, "read").at_ms(5000).info(0);
   CHECK(first_explanation(timeout) ==
@@ -298,7 +298,7 @@ TEST_CASE("an operation's latencies are metrics of a table") {
 }
 
 TEST_CASE("a test without a verdict has a row in a table") {
-  CHECK(part_with({{"valid", false}, {"error", "n0 exited"}}).status == PartStatus::failed);
+  CHECK(part_with({{"valid", false}, {"error", "n0 exited"}}).status == PartStatus::error);
 }
 
 TEST_CASE("a test of the real Maelstrom is judged and reported") {

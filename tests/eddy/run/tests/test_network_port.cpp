@@ -93,8 +93,8 @@ TEST_CASE("an error with a malformed code is indefinite") {
 TEST_CASE("a node's error with the code of a timeout is not a missing reply") {
   WaitingClient client;
   Json error;
-  call(*client.port, {"echo"}, {.body = {{"type", "echo"}}},
-       [&](const Completion& end) { error = end.error; });
+  send_request(*client.port, {"echo"}, {.body = {{"type", "echo"}}},
+               [&](const Completion& end) { error = end.error; });
   client.reply({{"type", "error"}, {"in_reply_to", 2}, {"code", 0}, {"text", "lin-kv is slow"}});
   CHECK(error == Json::array({"timeout", "lin-kv is slow"}));
 }

@@ -26,15 +26,15 @@ TestOptions process_options(const std::string& workload, const std::string& bug 
 TEST_CASE("good processes pass, and bad ones fail") {
   const Trial good = run_trial(process_options("echo"));
   INFO(format_summary(good));
-  CHECK(good.outcome.passed());
-  CHECK(good.outcome.stats.at("echo").ok > 50);
+  CHECK(good.result.passed());
+  CHECK(good.result.stats.at("echo").ok > 50);
   CHECK(good.traffic.server_messages == 0);
-  CHECK(run_trial(process_options("unique-ids")).outcome.workload.verdict() == Verdict::invalid);
+  CHECK(run_trial(process_options("unique-ids")).result.workload.verdict() == Verdict::invalid);
 }
 
 TEST_CASE("a process that breaks the rules ends the test with the reason") {
   const auto failure = [](const std::string& bug) {
-    return run_trial(process_options("echo", bug)).outcome.error;
+    return run_trial(process_options("echo", bug)).result.error;
   };
   const std::string exit = failure("exit");
   CHECK(contains(exit, "exited with status 3"));
@@ -49,7 +49,7 @@ TEST_CASE("a process that breaks the rules ends the test with the reason") {
 TEST_CASE("a simulated node that breaks an invariant ends the test with the reason") {
   TestOptions options = process_options("echo", "broken-invariant");
   options.simulate = true;
-  CHECK(contains(run_trial(options).outcome.error, "this node has no bug"));
+  CHECK(contains(run_trial(options).result.error, "this node has no bug"));
 }
 
 TEST_CASE("processes are paused, killed and started again") {
@@ -58,7 +58,7 @@ TEST_CASE("processes are paused, killed and started again") {
     options.faults = faults_named({fault});
     options.nemesis_interval_s = 0.15;
     options.concurrency = "100n";  // a client of a dead node waits for longer than the test lasts
-    const Outcome results = run_trial(options).outcome;
+    const TrialResult results = run_trial(options).result;
     CAPTURE(fault, format_summary(results));
     CHECK(results.workload.verdict() == Verdict::valid);
     CHECK(results.stats.at("echo").ok > 10);

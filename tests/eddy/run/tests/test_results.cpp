@@ -28,12 +28,12 @@ struct Recorded : Trial {
       op.client = "c" + std::to_string(op.process + 1);
       op.node = "n" + std::to_string(op.process);
     }
-    main_phase = 1s;
+    main_phase_duration = 1s;
     quiescent = true;
     traffic.server_messages = 1;
   }
 
-  Outcome check() {
+  TrialResult check() {
     test = resolve(options);
     return check_trial(*this);
   }
@@ -61,7 +61,7 @@ TEST_CASE("an explanation has the operations, and the faults of their nodes") {
   const Explanation found = Recorded("broadcast", read_nothing(script)).check().explanations.at(0);
   CHECK(found.kind == "lost");
   CHECK(found.text == "c1 of n0 did not read value 7, 7.8 s after n1 had acknowledged it.");
-  CHECK(found.operations == std::vector<std::int64_t>{6, 2});
+  CHECK(found.op_indices == std::vector<std::int64_t>{6, 2});
   CHECK(found.nodes == Texts{"n0", "n1"});
   CHECK(found.evidence ==
         Texts{"1.201 s: c2 of n1, broadcast 7, ok", "9.000 s: c1 of n0, read -> []"});
@@ -74,7 +74,7 @@ TEST_CASE("an explanation has the operations, and the faults of their nodes") {
 TEST_CASE("similar findings are explained once, with their count") {
   Script script;
   for (int value = 0; value < 20; ++value) script = broadcast(script, 1000 + 10 * value, 1, value);
-  const Outcome results = Recorded("broadcast", read_nothing(script)).check();
+  const TrialResult results = Recorded("broadcast", read_nothing(script)).check();
   REQUIRE(results.explanations.size() == 1);
   CHECK(results.explanations[0].count == 20);
   const std::string text = format_summary(results);
@@ -85,7 +85,7 @@ TEST_CASE("similar findings are explained once, with their count") {
 TEST_CASE("the summary of a valid test has the verdict and the metrics") {
   Recorded test("broadcast", broadcast({}, 100, 1, 7).at_ms(900).read(0, {7}));
   test.options.rate = 2;
-  const Outcome results = test.check();
+  const TrialResult results = test.check();
   CHECK(results.passed());
   CHECK(format_summary(results).starts_with("verdict     valid\noperations  2 (ok 2"));
 }
@@ -109,7 +109,7 @@ TEST_CASE("a reply to another request comes first in the explanations") {
     Recorded test("txn-rw-register", script);
     test.options.consistency_models = {model};
     test.options.strict = true;
-    const Outcome results = test.check();
+    const TrialResult results = test.check();
     CHECK(results.verdict == Verdict::invalid);
     CHECK(results.explanations[0].kind == "mismatched-reply");
   }
@@ -118,10 +118,10 @@ TEST_CASE("a reply to another request comes first in the explanations") {
 TEST_CASE("what silenced a node comes before what was lost") {
   Recorded test("broadcast", read_nothing(broadcast({}, 1000, 1, 7)));
   test.violations.silenced.push_back({"n1", 1500ms, "replied to c9 too late."});
-  const Outcome results = test.check();
+  const TrialResult results = test.check();
   CHECK(results.explanations[0].kind == "silenced");
   CHECK(results.explanations[1].kind == "lost");
-  CHECK(contains(results.reason(), "n1 replied to c9 too late."));
+  CHECK(contains(results.why(), "n1 replied to c9 too late."));
   test.history = broadcast({}, 100, 1, 7).at_ms(900).read(0, {7}).history();
   CHECK(test.check().passed());
 }
@@ -179,7 +179,7 @@ TEST_CASE("a test is invalid if any part of its results is") {
     Script script;
     for (int i = 0; i < 9; ++i) script.invoke(0, "echo", 1).ok(0, {{"echo", 1}});
     test.history = script.invoke(0, "echo", 1).info(0).history();
-    test.traffic.operations = 10;
+    test.traffic.operation_count = 10;
     test.options.availability = 0.89;
     CHECK(test.check().passed());
     test.options.availability = 0.9;  // as in Maelstrom
@@ -204,7 +204,7 @@ TEST_CASE("notes say which options had no effect") {
   options.workload = "echo";
   options.simulate = true;
   options.node_count = 1;
-  options.faults = {FaultId::partition, FaultId::pause};
+  options.faults = {FaultKind::partition, FaultKind::pause};
   REQUIRE(option_notes(resolve(options)).size() == 1);
   CHECK(contains(option_notes(resolve(options))[0], "--nemesis partition did nothing"));
   options.node_count = 2;
@@ -219,7 +219,7 @@ TEST_CASE("a user's workload may have a request that is always refused") {
   };
   const char* const content_checker = "/usr/bin/true";
   const Script read = Script().read(0, Json::array());
-  const Outcome refused = results(content_checker, read, "precondition-failed");
+  const TrialResult refused = results(content_checker, read, "precondition-failed");
   CHECK(refused.passed());
   CHECK(contains(refused.notes.at(0), "no `overdraw` succeeded"));
   CHECK(!results(content_checker, read, "not-supported").passed());
@@ -244,9 +244,9 @@ TEST_CASE("a user's request that is called crash must succeed like any other") {
 TEST_CASE("notes say if the machine was too busy to measure latencies") {
   Recorded test("echo");
   test.options.rate = 0;
-  test.lag = 19ms;
+  test.max_timer_delay = 19ms;
   CHECK(test.check().notes.empty());
-  test.lag = 180ms;
+  test.max_timer_delay = 180ms;
   REQUIRE(test.check().notes.size() == 1);
   CHECK(contains(test.check().notes[0], "180 ms"));
 }
@@ -256,9 +256,9 @@ TEST_CASE("a test is inconclusive only if faults explain the operations that fai
     script.at_ms(read_at_ms).invoke(0, "read").fail(0);
     Recorded test("broadcast", broadcast(script, 30'000, 1, 7));
     test.traffic.server_messages = messages;
-    const Outcome results = test.check();
+    const TrialResult results = test.check();
     CHECK(results.anomalies().contains("stats"));
-    return results.status() == Outcome::Status::inconclusive;
+    return results.status() == TrialResult::Status::inconclusive;
   };
   const auto partition = [](const Json& cut) {
     return Script().fault("start-partition", cut).at_ms(1000).fault("stop-partition");
@@ -281,9 +281,9 @@ TEST_CASE("empty polls of a key are inconclusive only if no send to it was ackno
                                   : R"([["poll", {"2": []}]])"));
     return Recorded("kafka", script).check();
   };
-  CHECK(results_after("1").status() == Outcome::Status::inconclusive);
+  CHECK(results_after("1").status() == TrialResult::Status::inconclusive);
   CHECK(results_after("2").anomalies().contains("never-polled"));
-  CHECK_FALSE(results_after("2").status() == Outcome::Status::inconclusive);
+  CHECK_FALSE(results_after("2").status() == TrialResult::Status::inconclusive);
 }
 
 TEST_CASE("a test without operations is valid, as in Maelstrom, but not a strict one") {

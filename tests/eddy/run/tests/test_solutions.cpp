@@ -45,7 +45,7 @@ TestOptions solution_test(const std::string& workload, const std::string& fault,
 void check_passes(TestOptions options, std::uint64_t seed_count = seeds) {
   options.strict = true;
   for (options.seed = 1; options.seed <= seed_count; ++options.seed) {
-    const Outcome results = run_trial(options).outcome;
+    const TrialResult results = run_trial(options).result;
     INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.passed());
   }
@@ -66,13 +66,13 @@ void check_survives(const std::string& workload, const Arguments& arguments,
 std::set<std::string> anomalies_after_kills(const std::string& workload,
                                             const Arguments& arguments = {}) {
   TestOptions options = solution_test(workload, "kill", arguments);
-  options.faults = {FaultId::kill, FaultId::reorder, FaultId::loss, FaultId::partition};
+  options.faults = {FaultKind::kill, FaultKind::reorder, FaultKind::loss, FaultKind::partition};
   std::set<std::string> anomalies;
   for (options.seed = 1; options.seed <= 60; ++options.seed) {
-    const Outcome results = run_trial(options).outcome;
+    const TrialResult results = run_trial(options).result;
     INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.anomalies().count("convergence") == 0);
-    if (results.status() != Outcome::Status::inconclusive) anomalies.merge(results.anomalies());
+    if (results.status() != TrialResult::Status::inconclusive) anomalies.merge(results.anomalies());
   }
   return anomalies;
 }
@@ -136,7 +136,7 @@ TestOptions efficient_broadcast(double lateness_ms, const Arguments& arguments) 
 void check_efficiency(const TestOptions& options, double median_ms, double max_ms,
                       double messages_per_op) {
   const Trial trial = run_trial(options);
-  const Outcome& results = trial.outcome;
+  const TrialResult& results = trial.result;
   INFO(command_line(options));
   REQUIRE(results.passed());
   const Json& latencies = results.workload.metrics["stable-latencies"];
@@ -178,7 +178,7 @@ TEST_CASE("promises of txn_rw_register --durable") {
 TEST_CASE("durable nodes lose nothing if lin-kv is slow, refuses requests or loses messages") {
   for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
     TestOptions options = solution_test(workload, "services", durable_mode(workload));
-    options.faults.push_back(FaultId::kill);
+    options.faults.push_back(FaultKind::kill);
     check_passes(options);
   }
 }
@@ -195,8 +195,8 @@ TEST_CASE("nodes that are not durable converge after kills, but lose operations"
 
 TEST_CASE("a counter stores its last adds although replies of lin-kv were lost") {
   TestOptions options = solution_test("g-counter", "services");
-  options.faults = {FaultId::loss, FaultId::reorder, FaultId::services, FaultId::pause,
-                    FaultId::kill};
+  options.faults = {FaultKind::loss, FaultKind::reorder, FaultKind::services, FaultKind::pause,
+                    FaultKind::kill};
   options.node_count = 5;
   options.time_limit_s = 60;
   options.nemesis_interval_s = 5;

@@ -37,12 +37,13 @@ bool expand(const Schedule& schedule, const ExploredTrial& trial, StateHashes& k
 
 /// Runs one level after another, and records them in `found`. Throws Interrupted.
 void run_levels(const ExploredTest& test, const ExploreOptions& options, Exploration& found) {
-  using enum Outcome::Status;
+  using enum TrialResult::Status;
   StateHashes known;
   std::vector<Schedule> next = {{}};
   while (!next.empty()) {
     const std::vector<Schedule> schedules = std::exchange(next, {});
-    Level& level = found.levels.emplace_back(Level{found.levels.size(), schedules.size()});
+    DeviationLevel& level =
+        found.levels.emplace_back(DeviationLevel{found.levels.size(), schedules.size()});
     const bool is_last = level.deviations == options.deviations;
     while (level.run < level.total) {
       const auto job = [&, first = level.run](std::uint64_t i) {
@@ -78,9 +79,10 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
     Trial trial;
     run_trial(test, {.driver = make_driver(test, schedule, explored, known)}, trial);
     if (schedule.empty()) explored.notes = trial.node_notes;
-    explored.status = trial.outcome.status();
-    explored.anomalies = join(trial.outcome.anomalies(), ", ");
-    if (explored.status != Outcome::Status::failed && explored.deviations.size() < schedule.size())
+    explored.status = trial.result.status();
+    explored.anomalies = join(trial.result.anomalies(), ", ");
+    if (explored.status != TrialResult::Status::failed &&
+        explored.deviations.size() < schedule.size())
       throw UsageError("--schedule: the test has fewer choice points than " + to_string(schedule));
   } catch (const Pruned&) {
     explored.is_pruned = true;
@@ -88,9 +90,9 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
   return explored;
 }
 
-std::uint64_t Exploration::sum(std::uint64_t Level::*count) const {
+std::uint64_t Exploration::sum(std::uint64_t DeviationLevel::*count) const {
   std::uint64_t total = 0;
-  for (const Level& level : levels) total += level.*count;
+  for (const DeviationLevel& level : levels) total += level.*count;
   return total;
 }
 
@@ -102,7 +104,8 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
   } catch (const Interrupted&) {
     found.interrupted = true;
   }
-  const std::uint64_t run = found.sum(&Level::run), inconclusive = found.sum(&Level::inconclusive);
+  const std::uint64_t run = found.sum(&DeviationLevel::run),
+                      inconclusive = found.sum(&DeviationLevel::inconclusive);
   const bool is_enough = is_conclusive(SearchKind::exploration, run - inconclusive, inconclusive);
   if (!is_enough || found.levels[0].inconclusive > 0) found.verdict = Verdict::unknown;
   if (found.failure) found.verdict = Verdict::invalid;

@@ -14,7 +14,7 @@ namespace eddy {
 
 /// The trial of one schedule, up to its end or to a known state.
 struct ExploredTrial : DriverLog {
-  Outcome::Status status = Outcome::Status::passed;
+  TrialResult::Status status = TrialResult::Status::passed;
   std::string anomalies;  ///< if it failed
   bool is_pruned = false;
   Strings notes = {};  ///< about its nodes, for the regular schedule only
@@ -32,7 +32,7 @@ struct ExploreOptions {
 };
 
 /// Counts the schedules that have the same number of deviations.
-struct Level {
+struct DeviationLevel {
   std::size_t deviations;
   std::uint64_t total;
   std::uint64_t run = 0;     ///< so far, including pruned ones
@@ -47,13 +47,13 @@ struct FailingSchedule {
 };
 
 /// The verdict is also unknown if the regular schedule is inconclusive.
-struct Exploration : Conclusion {
-  std::vector<Level> levels;
+struct Exploration : SearchResult {
+  std::vector<DeviationLevel> levels;
   std::optional<FailingSchedule> failure;  ///< the first with the fewest deviations
   std::uint64_t events = 0;
 
   /// Adds up a count of all levels, such as &Level::run.
-  std::uint64_t sum(std::uint64_t Level::*count) const;
+  std::uint64_t sum(std::uint64_t DeviationLevel::*count) const;
 };
 
 /// Runs all schedules without deviations, then with one, and so on, until one fails. Of those that

@@ -13,26 +13,26 @@ namespace {
 
 struct DeviationText {
   const char* name;
-  std::optional<FaultId> fault;  ///< the fault that allows it, if it needs one
-  const char* sentence;          ///< {time} is how long a fault lasts
+  std::optional<FaultKind> fault;  ///< the fault that allows it, if it needs one
+  const char* sentence;            ///< {time} is how long a fault lasts
 };
 
 /// Indexed by Deviation.
 constexpr DeviationText texts[] = {
-    {"lost", FaultId::loss, "{event} is lost"},
-    {"duplicated", FaultId::duplicate, "{event} arrives twice"},
-    {"overtaken", FaultId::reorder, "{event} arrives after the receiver's next event"},
-    {"overdue", FaultId::reorder, "{event} arrives after {timer}"},
-    {"timer-first", FaultId::slow, "{event} and later messages to {node} arrive after {timer}"},
-    {"cut", FaultId::partition, "before {event}: {node} is cut off for {time}"},
-    {"deaf", FaultId::one_way,
+    {"lost", FaultKind::loss, "{event} is lost"},
+    {"duplicated", FaultKind::duplicate, "{event} arrives twice"},
+    {"overtaken", FaultKind::reorder, "{event} arrives after the receiver's next event"},
+    {"overdue", FaultKind::reorder, "{event} arrives after {timer}"},
+    {"timer-first", FaultKind::slow, "{event} and later messages to {node} arrive after {timer}"},
+    {"cut", FaultKind::partition, "before {event}: {node} is cut off for {time}"},
+    {"deaf", FaultKind::one_way,
      "before {event}: {node} receives nothing from other nodes for {time}"},
-    {"mute", FaultId::one_way,
+    {"mute", FaultKind::one_way,
      "before {event}: other nodes receive nothing from {node} for {time}"},
-    {"paused", FaultId::pause, "before {event}: {node} is paused for {time}"},
-    {"killed", FaultId::kill, "before {event}: {node} is killed and restarted at once"},
-    {"dead", FaultId::kill, "before {event}: {node} is killed, and restarted after {time}"},
-    {"crashed", FaultId::crash_stop, "before {event}: {node} crashes and never returns"},
+    {"paused", FaultKind::pause, "before {event}: {node} is paused for {time}"},
+    {"killed", FaultKind::kill, "before {event}: {node} is killed and restarted at once"},
+    {"dead", FaultKind::kill, "before {event}: {node} is killed, and restarted after {time}"},
+    {"crashed", FaultKind::crash_stop, "before {event}: {node} crashes and never returns"},
     {"early", std::nullopt, "before {event}: the next operation begins"},
     {"late", std::nullopt, "{event} begins after {timer}"}};
 
@@ -46,17 +46,18 @@ std::string to_string(Deviation deviation) {
   return text_of(deviation).name;
 }
 
-Faults explorable_faults() {
-  Faults faults = all_faults();
-  std::erase_if(faults, [](FaultId fault) {
+FaultKinds explorable_faults() {
+  FaultKinds faults = all_faults();
+  std::erase_if(faults, [](FaultKind fault) {
     return std::ranges::count(texts, std::optional(fault), &DeviationText::fault) == 0;
   });
   return faults;
 }
 
-std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Faults& faults) {
+std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations,
+                                         const FaultKinds& faults) {
   std::erase_if(deviations, [&](Deviation deviation) {
-    const std::optional<FaultId> fault = text_of(deviation).fault;
+    const std::optional<FaultKind> fault = text_of(deviation).fault;
     return fault && !contains(faults, *fault);
   });
   return deviations;
@@ -87,10 +88,11 @@ Schedule parse_schedule(const std::string& text) {
     std::string name;
     in >> point >> colon >> name;
     const auto* const found = std::ranges::find(texts, name, &DeviationText::name);
-    require(colon == ':' && found != std::end(texts),
-            "--schedule: '" + word + "' is not a choice point and a deviation, such as 12:lost");
-    require(schedule.empty() || schedule.back().point < point,
-            "--schedule: the choice points must be increasing");
+    require_usage(
+        colon == ':' && found != std::end(texts),
+        "--schedule: '" + word + "' is not a choice point and a deviation, such as 12:lost");
+    require_usage(schedule.empty() || schedule.back().point < point,
+                  "--schedule: the choice points must be increasing");
     schedule.push_back({point, static_cast<Deviation>(found - texts)});
   }
   return schedule;

@@ -33,10 +33,11 @@ enum class Deviation : std::uint8_t {
 std::string to_string(Deviation deviation);
 
 /// The faults of --nemesis that allow some deviation.
-Faults explorable_faults();
+FaultKinds explorable_faults();
 
 /// Returns those of the deviations that these faults allow. `early` and `late` are always allowed.
-std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations, const Faults& faults);
+std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations,
+                                         const FaultKinds& faults);
 
 /// "n1's read to n0 #2 is lost", if `event` is "n1's read to n0 #2". `sees_timers` is false
 /// for processes, which do not report their timers.

@@ -83,7 +83,7 @@ class ExploredFaults {
 
   bool can_crash(const std::string& node) const {
     const std::size_t count = context_.cluster.ids().size();
-    return test_.has_fault(FaultId::crash_stop) && !is_stopped(node) &&
+    return test_.has_fault(FaultKind::crash_stop) && !is_stopped(node) &&
            count - context_.cluster.survivors().size() < max_crashes(count);
   }
 
@@ -139,25 +139,25 @@ class ExploredFaults {
 
   void stop(Deviation fault, const std::string& node) {
     const bool pauses = fault == Deviation::paused;
-    const FaultKind& kind = fault_kind(pauses ? FaultId::pause : FaultId::kill);
-    stopped_[node] = &kind;
+    const FaultSpec& spec = fault_spec(pauses ? FaultKind::pause : FaultKind::kill);
+    stopped_[node] = &spec;
     if (pauses)
       context_.cluster.pause(node);
     else
       context_.cluster.kill(node);
     // Faults may overlap, so each op lists all nodes that are currently stopped.
-    const auto record = [this, node, &kind](const std::string& f) {
+    const auto record = [this, node, &spec](const std::string& f) {
       hasher_.add(node, f, context_.loop.now());
       Json nodes = Json::array();
       for (const auto& [stopped, how] : stopped_)
-        if (how == &kind) nodes.push_back(stopped);
-      context_.record_fault(nodes.empty() ? kind.end_f : kind.begin_f,
+        if (how == &spec) nodes.push_back(stopped);
+      context_.record_fault(nodes.empty() ? spec.end_f : spec.begin_f,
                             nodes.empty() ? Json() : nodes);
     };
-    record(kind.begin_f);
-    const auto end = [this, node, pauses, record, &kind] {
+    record(spec.begin_f);
+    const auto end = [this, node, pauses, record, &spec] {
       stopped_.erase(node);
-      record(kind.end_f);
+      record(spec.end_f);
       if (pauses)
         context_.cluster.resume(node);
       else
@@ -170,11 +170,11 @@ class ExploredFaults {
   }
 
   void crash(const std::string& node) {
-    const FaultKind& kind = fault_kind(FaultId::crash_stop);
-    stopped_[node] = &kind;
-    context_.cluster.kill_permanently(node);
-    hasher_.add(node, kind.begin_f, context_.loop.now());
-    context_.record_fault(kind.begin_f, Json::array({node}));
+    const FaultSpec& spec = fault_spec(FaultKind::crash_stop);
+    stopped_[node] = &spec;
+    context_.cluster.crash(node);
+    hasher_.add(node, spec.begin_f, context_.loop.now());
+    context_.record_fault(spec.begin_f, Json::array({node}));
   }
 
   void end_later(const std::string& fault, std::function<void()> end) {
@@ -188,7 +188,7 @@ class ExploredFaults {
   const ExploredTest& test_;
   const TrialContext& context_;
   StateHasher& hasher_;
-  std::map<std::string, const FaultKind*> stopped_;
+  std::map<std::string, const FaultSpec*> stopped_;
   std::map<int, ActiveFault> active_;  ///< numbered in the order of their injection
   int last_number_ = 0;
 };
@@ -312,9 +312,9 @@ class ScheduleDriver : public TrialDriver {
     }
     const Choice& choice = schedule_[made];
     if (choice.point != number) return std::nullopt;
-    require(contains(offered, choice.deviation),
-            fmt::format("--schedule: before {}, '{}' is not possible", event,
-                        to_string(choice.deviation)));
+    require_usage(contains(offered, choice.deviation),
+                  fmt::format("--schedule: before {}, '{}' is not possible", event,
+                              to_string(choice.deviation)));
     log_.deviations.push_back(
         describe(choice.deviation, event, node, test_.fault_duration, test_.sees_timers()));
     return choice.deviation;

@@ -41,18 +41,19 @@ void check_script(const Test& test, const ClientScript& script) {
   std::map<std::string, Json> examples;  // of values, by operation
   for (const ScriptedOperation& example : example_script(test))
     examples.emplace(example.invocation.f, example.invocation.value);
-  if (test.spec->make(test.workload_options()).crash_interval) examples.emplace("crash", nullptr);
+  if (test.spec->make(test.workload_options()).client_restart_interval)
+    examples.emplace("crash", nullptr);
   for (const ScriptedOperation& operation : script) {
     const std::string& f = operation.invocation.f;
     const Json& value = operation.invocation.value;
-    require(examples.contains(f), fmt::format("{} has no operation '{}'", test.workload, f));
+    require_usage(examples.contains(f), fmt::format("{} has no operation '{}'", test.workload, f));
     const Json& example = examples[f];
     bool fits =
         example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
     if (test.spec->has_integer_values && !example.is_null()) fits = is_int64(value);
-    require(fits,
-            fmt::format("{} needs {}", f,
-                        example.is_null() ? "no value" : "a value like " + dump_json(example)));
+    require_usage(
+        fits, fmt::format("{} needs {}", f,
+                          example.is_null() ? "no value" : "a value like " + dump_json(example)));
   }
 }
 
@@ -78,15 +79,15 @@ ScriptedOperation parse_operation(const Test& test, const std::string& text, Tur
   std::size_t client = default_client(test, turns[node]++);
   std::istringstream number(target.substr(slash + 1));
   const bool is_client = slash == std::string::npos || (number >> client && number.eof());
-  require(node < test.nodes.size() && is_client && !operation.invocation.f.empty(),
-          fmt::format("'{}' is not a node and an operation", text));
+  require_usage(node < test.nodes.size() && is_client && !operation.invocation.f.empty(),
+                fmt::format("'{}' is not a node and an operation", text));
   const auto workers = static_cast<std::size_t>(test.worker_count);
   operation.worker = node + client * test.nodes.size();
-  require(client < workers && operation.worker < workers,
-          fmt::format("{} has no client; use a higher --concurrency", target));
+  require_usage(client < workers && operation.worker < workers,
+                fmt::format("{} has no client; use a higher --concurrency", target));
 
   const std::optional<Json> json = try_parse(trim(value).empty() ? "null" : value);
-  require(json.has_value(), fmt::format("the value in '{}' is not JSON", text));
+  require_usage(json.has_value(), fmt::format("the value in '{}' is not JSON", text));
   operation.invocation.value = *json;
   return operation;
 }
@@ -137,7 +138,7 @@ ClientScript parse_script(const Test& test, const std::string& text) try {
     script.back().wait = wait;
     wait = Time(0);
   }
-  require(!script.empty(), "the script has no operations");
+  require_usage(!script.empty(), "the script has no operations");
   if (!test.spec->checker.is_custom) check_script(test, script);
   return script;
 } catch (const UsageError& error) {

@@ -62,13 +62,13 @@ TestOptions test_of(const std::string& workload, const fs::path& bin) {
 void find_bugs(const fs::path& bin) {
   TestOptions once = test_of("broadcast", bin);
   once.node_count = 3;
-  once.faults = {FaultId::partition};
+  once.faults = {FaultKind::partition};
   once.node_arguments = {"sends-once"};
   TestOptions counter = test_of("g-counter", bin);
   counter.latency_ms = 5;
   counter.node_arguments = {"reads-then-writes"};
   TestOptions early = test_of("g-set", bin);
-  early.faults = {FaultId::kill};
+  early.faults = {FaultKind::kill};
   early.node_arguments = {"acks-early"};
   TestOptions threads = test_of("g-counter", bin);
   threads.rate = 200;  // about every second seed finds the race; at 50, one in twenty
@@ -91,8 +91,8 @@ void check_repeats(TestOptions options) {
   INFO(options.bin);
   options.node_count = 2;
   options.concurrency = "10n";
-  options.faults = {FaultId::partition, FaultId::loss, FaultId::kill,
-                    FaultId::pause,     FaultId::skew, FaultId::power_failure};
+  options.faults = {FaultKind::partition, FaultKind::loss, FaultKind::kill,
+                    FaultKind::pause,     FaultKind::skew, FaultKind::power_failure};
   const std::string first = history_of(options);
   CHECK(first.size() > 10'000);
   CHECK(history_of(options) == first);
@@ -131,7 +131,7 @@ TEST_CASE("a power failure takes what was not synced", "[.slow]") {
       // In some seeds the only node is dead for most of the load.
       const bool has_failed = std::ranges::any_of(
           found.failed, [](const auto& seed) { return !seed.second.starts_with("inconclusive"); });
-      CHECK(has_failed == (loses && options.faults[0] == FaultId::power_failure));
+      CHECK(has_failed == (loses && options.faults[0] == FaultKind::power_failure));
       if (!has_failed) CHECK(found.passed >= 10);
     }
 }
@@ -182,7 +182,7 @@ TEST_CASE("a Go node that busy-waits passes, with a note", "[.slow]") {
   TestOptions options = test_of("echo", directory.path / "node");
   options.rate = 5;
   options.availability = 1;
-  const Outcome results = run_trial(options).outcome;
+  const TrialResult results = run_trial(options).result;
   CHECK(results.passed());
   CHECK(results.notes.at(0).starts_with("n0 busy-waited"));
 }

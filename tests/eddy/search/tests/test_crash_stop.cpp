@@ -22,7 +22,7 @@ TestOptions crash_stop_test(const std::string& workload,
   options.concurrency = "2n";
   options.rate = 200;
   options.time_limit_s = 1;
-  options.faults = {FaultId::crash_stop};
+  options.faults = {FaultKind::crash_stop};
   options.nemesis_interval_s = 0.3;
   options.crash_tolerance = tolerance;
   options.consistency_models = {"causal"};
@@ -32,7 +32,7 @@ TestOptions crash_stop_test(const std::string& workload,
 /// Sets the first seed with which the test loses something. Returns whether there is one.
 bool find_loss(TestOptions& options) {
   for (options.seed = 1; options.seed <= 40; ++options.seed)
-    if (run_trial(options).outcome.anomalies().contains("lost")) return true;
+    if (run_trial(options).result.anomalies().contains("lost")) return true;
   return false;
 }
 
@@ -40,15 +40,15 @@ bool find_loss(TestOptions& options) {
 
 TEST_CASE("a minority crashes for good, and its clients move to the survivors") {
   TestOptions options = crash_stop_test("echo");
-  options.faults = {FaultId::kill, FaultId::pause, FaultId::crash_stop};
+  options.faults = {FaultKind::kill, FaultKind::pause, FaultKind::crash_stop};
   options.concurrency = "40n";
   for (const auto& [nodes, most] : {std::pair(1, 0U), {2, 1U}, {4, 1U}, {5, 2U}}) {
     options.node_count = nodes;
     std::set<std::size_t> counts;
     for (options.seed = 1; options.seed <= 8; ++options.seed) {
       const Trial trial = run_trial(options);
-      INFO(command_line(options) << "\n" << format_summary(trial.outcome));
-      CHECK((trial.outcome.passed() || trial.outcome.status() == Outcome::Status::inconclusive));
+      INFO(command_line(options) << "\n" << format_summary(trial.result));
+      CHECK((trial.result.passed() || trial.result.status() == TrialResult::Status::inconclusive));
       std::set<std::string> crashed;
       for (const Op& op : trial.history) {
         if (op.f == "crash-stop") crashed.insert(op.value.at(0).get<std::string>());
@@ -68,7 +68,7 @@ TEST_CASE("nodes that keep their data in memory pass as declared, but are not du
     options.node_count = 2;
     REQUIRE(find_loss(options));
     options.crash_tolerance.reset();
-    const Outcome results = run_trial(options).outcome;
+    const TrialResult results = run_trial(options).result;
     INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.passed());
     CHECK(results.other_checks.contains("crash-tolerance"));
@@ -77,23 +77,23 @@ TEST_CASE("nodes that keep their data in memory pass as declared, but are not du
 
 TEST_CASE("a loss by a crash shrinks to a few operations") {
   TestOptions options = crash_stop_test("broadcast", glomers::CrashTolerance::durable);
-  options.faults = {FaultId::crash_stop, FaultId::duplicate};
+  options.faults = {FaultKind::crash_stop, FaultKind::duplicate};
   REQUIRE(find_loss(options));
   const TestOptions smallest = shrink(run_trial(options), [](const std::string&) {});
-  CHECK(smallest.faults == Faults{FaultId::crash_stop});
-  CHECK(smallest.operations.value().size() <= 2);
+  CHECK(smallest.faults == FaultKinds{FaultKind::crash_stop});
+  CHECK(smallest.selected_operations.value().size() <= 2);
 }
 
 TEST_CASE("survivors may probe a crashed node, but must not chatter") {
   TestOptions options = crash_stop_test("echo");
   options.bin = EDDY_BROKEN_NODE;
   options.node_arguments = {"--bug", "probes"};
-  CHECK(run_trial(options).outcome.passed());
+  CHECK(run_trial(options).result.passed());
   options.node_arguments = {"--bug", "chatter"};
-  CHECK(run_trial(options).outcome.anomalies().contains("quiescence"));
+  CHECK(run_trial(options).result.anomalies().contains("quiescence"));
   options.node_arguments = {"--bug", "probes"};
   options.faults = {};
-  CHECK(run_trial(options).outcome.anomalies().contains("quiescence"));
+  CHECK(run_trial(options).result.anomalies().contains("quiescence"));
 }
 
 TEST_CASE("a program that declares nothing is tested as durable, also as a real process") {
@@ -103,6 +103,6 @@ TEST_CASE("a program that declares nothing is tested as durable, also as a real 
   options.time_limit_s = 0.3;
   CHECK(resolve(options).tolerance == glomers::CrashTolerance::durable);
   const Trial trial = run_trial(options);
-  CHECK(trial.outcome.workload.verdict() == Verdict::valid);
+  CHECK(trial.result.workload.verdict() == Verdict::valid);
   CHECK_FALSE(fault_spans(trial.history).at(0).has_ended());
 }

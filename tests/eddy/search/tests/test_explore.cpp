@@ -40,7 +40,7 @@ ExploredTest resolved(const ExploredTest& changed) {
 /// all pass.
 bool all_pass(const ExploredTest& test, const Schedule& schedule, int left) {
   const ExploredTrial run = run_schedule(test, schedule);
-  if (run.status == Outcome::Status::failed) return false;
+  if (run.status == TrialResult::Status::failed) return false;
   for (const ChoicePoint& point : run.choice_points) {
     for (const Deviation deviation : point.offered) {
       Schedule longer = schedule;
@@ -57,7 +57,7 @@ std::set<std::string> links_used(const std::string& schedule_text) {
       tiny("broadcast", "n0 broadcast 1; n1 broadcast 2; wait 300; n0 read", 2, {"one-way"});
   const Schedule schedule = parse_schedule(schedule_text);
   std::set<std::string> links;
-  Hooks hooks;
+  TrialHooks hooks;
   DriverLog log;
   hooks.driver = make_driver(test, schedule, log);
   hooks.on_network_event = [&](const NetworkEvent& event) {
@@ -95,8 +95,8 @@ TEST_CASE("the result does not depend on the number of processes") {
   const Exploration one = explore(test, {.processes = 1});
   const Exploration three = explore(test, {.processes = 3});
   CHECK(!one.failure);
-  CHECK(one.sum(&Level::run) > 10);
-  CHECK(one.sum(&Level::run) == three.sum(&Level::run));
+  CHECK(one.sum(&DeviationLevel::run) > 10);
+  CHECK(one.sum(&DeviationLevel::run) == three.sum(&DeviationLevel::run));
   CHECK(one.events == three.events);
 }
 
@@ -107,7 +107,7 @@ TEST_CASE("a failing test is reduced to the operations that matter") {
   REQUIRE(found.failure);
   const FailingSchedule smallest = with_fewer_operations(*found.failure, {});
   CHECK(smallest.test.script.size() == 1);
-  CHECK(run_schedule(smallest.test, smallest.schedule).status == Outcome::Status::failed);
+  CHECK(run_schedule(smallest.test, smallest.schedule).status == TrialResult::Status::failed);
 }
 
 TEST_CASE("a node that never returns from a handler is found") {
@@ -163,7 +163,7 @@ TEST_CASE("programs in any language are explored") {
   test = resolved(test);
   const Exploration passes = explore(test, {.deviations = 1, .processes = 2});
   CHECK(!passes.failure);
-  CHECK(passes.sum(&Level::run) > 5);
+  CHECK(passes.sum(&DeviationLevel::run) > 5);
   test.node_arguments = {"sends-once"};
   const Exploration fails = explore(test, {.deviations = 1});
   REQUIRE(fails.failure);
@@ -172,7 +172,7 @@ TEST_CASE("programs in any language are explored") {
 
 TEST_CASE("an exploration ends after so many events") {
   const ExploredTest test = tiny("broadcast", "n0 broadcast 1", 2, {"loss", "reorder"});
-  CHECK(explore(test, {.max_events = 1}).sum(&Level::run) == 1);
+  CHECK(explore(test, {.max_events = 1}).sum(&DeviationLevel::run) == 1);
 }
 
 TEST_CASE("schedules that are skipped as equivalent would pass", "[.slow]") {

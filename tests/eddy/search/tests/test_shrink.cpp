@@ -47,8 +47,8 @@ Shrunk shrunk(const TestOptions& options) {
   result.test = shrink(before, [](const std::string&) {});
   result.trial = run_trial(result.test);
   result.operations = executed_operations(result.trial).size();
-  INFO(format_summary(result.trial.outcome));
-  CHECK(result.trial.outcome.fails_like(before.outcome));
+  INFO(format_summary(result.trial.result));
+  CHECK(result.trial.result.fails_like(before.result));
   return result;
 }
 
@@ -74,7 +74,7 @@ TEST_CASE("the last reads are no operations to remove, even if they are not mark
 TEST_CASE("shrinking keeps the anomaly and leaves little else") {
   TestOptions options = failing("broadcast", "dropped-value");
   options.node_count = 3;
-  options.faults = {FaultId::pause, FaultId::slow};
+  options.faults = {FaultKind::pause, FaultKind::slow};
   const Shrunk smallest = shrunk(options);
   CHECK(smallest.test.faults.empty());
   CHECK(smallest.test.node_count == 1);
@@ -97,7 +97,7 @@ TEST_CASE("shrinking first cuts the test at the witness, and then keeps only its
   });
   clear_interrupt();
   CHECK(cut.time_limit_s < 1);
-  CHECK(cut.operations.has_value());
+  CHECK(cut.selected_operations.has_value());
 }
 
 TEST_CASE("shrinking keeps what the workload and each anomaly need") {
@@ -108,11 +108,11 @@ TEST_CASE("shrinking keeps what the workload and each anomaly need") {
   TestOptions unavailable = failing("echo", "none");
   unavailable.node_count = 3;
   unavailable.availability = 1;
-  unavailable.faults = {FaultId::slow, FaultId::kill};
+  unavailable.faults = {FaultKind::slow, FaultKind::kill};
   unavailable.seed = 1;
   const Shrunk smallest = shrunk(unavailable);
-  CHECK(smallest.trial.outcome.anomalies() == std::set<std::string>{"availability"});
-  CHECK(smallest.test.faults == Faults{FaultId::kill});
+  CHECK(smallest.trial.result.anomalies() == std::set<std::string>{"availability"});
+  CHECK(smallest.test.faults == FaultKinds{FaultKind::kill});
 }
 
 TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too") {
@@ -121,7 +121,7 @@ TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too")
   options.node_count = 5;
   CHECK(shrunk(options).test.node_count == 1);
   const Shrunk failed = shrunk(failing("echo", "unknown-destination"));
-  CHECK(contains(format_summary(failed.trial.outcome), "unknown `dest`, 'n99'"));
+  CHECK(contains(format_summary(failed.trial.result), "unknown `dest`, 'n99'"));
   CHECK(failed.operations == 1);
 }
 
@@ -131,7 +131,7 @@ TEST_CASE("shrinking stops when it has done the allowed work") {
   const auto count = [&](const std::string& line) { trials.insert(line); };
   const TestOptions smallest = shrink(run_trial(options), count, 5000);
   CHECK((!trials.empty() && trials.size() <= 5));
-  CHECK(run_trial(smallest).outcome.verdict == Verdict::invalid);
+  CHECK(run_trial(smallest).result.verdict == Verdict::invalid);
 }
 
 TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
@@ -140,12 +140,12 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   options.bin = PROGRAMS "/node.py";
   options.node_arguments = {"sends-once"};
   options.node_count = 3;
-  options.faults = {FaultId::partition};
+  options.faults = {FaultKind::partition};
   std::set<std::string> trials;  // their lines of progress
   const TestOptions smallest =
       shrink(run_trial(options), [&](const std::string& line) { trials.insert(line); });
-  CHECK(smallest.operations->size() == 1);
-  CHECK(run_trial(smallest).outcome.explanations.at(0).kind == "lost");
+  CHECK(smallest.selected_operations->size() == 1);
+  CHECK(run_trial(smallest).result.explanations.at(0).kind == "lost");
   CHECK(trials.size() <= 20);
 }
 
@@ -155,7 +155,7 @@ TEST_CASE("a process draws the same random numbers for an operation if others ar
   options.bin = COMPATIBILITY_PROGRAMS "/uuid_ids.py";
   options.node_arguments = {};
   const auto last_uuid = [&](const Numbers& operations) {
-    options.operations = operations;
+    options.selected_operations = operations;
     Json uuid;
     const auto observe = [&](const NetworkEvent& event) {
       if (event.message.dest == "seq-kv") uuid = event.message.body["msg_id"];
@@ -173,11 +173,11 @@ TEST_CASE("an operation's messages take equally long if other operations are rem
   options.time_limit_s = 30;
   options.latency_ms = 5;
   options.latency_distribution = Latency::Distribution::exponential;
-  options.faults = {FaultId::reorder};
+  options.faults = {FaultKind::reorder};
   options.nemesis_interval_s = 0.5;
   options.targeted = true;
   const auto late_events = [&](const Numbers& operations) {
-    options.operations = operations;
+    options.selected_operations = operations;
     std::vector<std::int64_t> times_ns;
     for (const Op& op : run_trial(options).history)
       if (Time(op.time_ns) > 10s && Time(op.time_ns) < 30s) times_ns.push_back(op.time_ns);
@@ -205,7 +205,7 @@ TEST_CASE("a timeline has operations and messages in the order of time") {
   TestOptions options = failing("g-counter", "lost-update");
   options.time_limit_s = 1;
   MessageLog messages;
-  Hooks hooks;
+  TrialHooks hooks;
   hooks.on_network_event = [&](const NetworkEvent& event) { messages.observe(event); };
   const Trial trial = run_trial(options, hooks);
   const Timeline all = build_timeline(trial, messages);

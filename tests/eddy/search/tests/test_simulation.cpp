@@ -47,7 +47,7 @@ TEST_CASE("a node without bugs passes every workload") {
     TestOptions options = broken(workload, "none");
     options.consistency_models = {"serializable"};
     options.strict = true;
-    const Outcome results = run_trial(options).outcome;
+    const TrialResult results = run_trial(options).result;
     INFO(workload << ": " << format_summary(results));
     CHECK(results.passed());
     CHECK(sum_of(results.stats).count() > 400);
@@ -67,7 +67,7 @@ TEST_CASE("each bug is found and named") {
         Bug{"lin-kv", "stale-value", "not-linearizable"},
         Bug{"txn-list-append", "lost-append", "G-single-item"},
         Bug{"g-set", "dropped-value", "lost"}, Bug{"pn-counter", "lost-update", "final-read"}}) {
-    const Outcome results = run_trial(broken(workload, bug)).outcome;
+    const TrialResult results = run_trial(broken(workload, bug)).result;
     INFO(workload << ", " << bug << ": " << format_summary(results));
     CHECK(results.anomalies().count(anomaly) == 1);
   }
@@ -80,9 +80,9 @@ TEST_CASE("some bugs are found by strict tests only") {
                                                Bug{"echo", "late-reply", "silenced"}}) {
     TestOptions options = broken(workload, bug);
     options.time_limit_s = 10;
-    CHECK(run_trial(options).outcome.passed());
+    CHECK(run_trial(options).result.passed());
     options.strict = true;
-    const Outcome results = run_trial(options).outcome;
+    const TrialResult results = run_trial(options).result;
     INFO(workload << ", " << bug << ": " << format_summary(results));
     CHECK(results.anomalies().count(anomaly) == 1);
   }
@@ -115,21 +115,21 @@ TEST_CASE("a seed gives the same history on every machine and with every compile
 }
 
 TEST_CASE("each fault but crash-stop ends before the test does") {
-  for (const FaultId id : all_faults()) {
-    const std::string& fault = fault_kind(id).name;
-    if (fault_kind(id).has(FaultKind::permanent)) continue;
+  for (const FaultKind kind : all_faults()) {
+    const std::string& fault = fault_spec(kind).name;
+    if (fault_spec(kind).has(FaultSpec::permanent)) continue;
     TestOptions options = broken("echo", "none");
     options.node_count = 5;
     options.concurrency = "100n";  // a client of a dead node waits for as long as the test lasts
     options.nemesis_interval_s = 1;
-    options.faults = {id};
+    options.faults = {kind};
     const Trial trial = run_trial(options);
-    INFO(fault << ": " << format_summary(trial.outcome));
-    CHECK(trial.outcome.passed());
+    INFO(fault << ": " << format_summary(trial.result));
+    CHECK(trial.result.passed());
     std::string last_fault;
     for (const Op& op : trial.history)
       if (op.process == nemesis_process) last_fault = op.f;
-    CHECK(last_fault == fault_kind(id).end_f);
+    CHECK(last_fault == fault_spec(kind).end_f);
   }
 }
 
@@ -144,7 +144,7 @@ TEST_CASE("operations begin at the requested rate") {
 
 TEST_CASE("a thread continues as a new process after an operation of unknown outcome") {
   TestOptions options = broken("echo", "none");
-  options.faults = {FaultId::kill};
+  options.faults = {FaultKind::kill};
   options.nemesis_interval_s = 0.5;
   options.time_limit_s = 12;
   std::set<std::int64_t> ended;
@@ -163,12 +163,12 @@ TEST_CASE("clients have names as in Maelstrom, and each name is used for one nod
   for (const char* workload : {"broadcast", "kafka"}) {
     TestOptions options = broken(workload, "none");
     options.node_count = 3;
-    options.faults = {FaultId::kill};
+    options.faults = {FaultKind::kill};
     options.nemesis_interval_s = 0.5;
     options.time_limit_s = 12;
     options.rate = 10;
     std::map<std::string, std::set<std::string>> receivers;
-    Hooks hooks;
+    TrialHooks hooks;
     hooks.on_network_event = [&](const NetworkEvent& event) {
       if (event.message.src[0] != 'n') receivers[event.message.src].insert(event.message.dest);
     };
@@ -188,17 +188,17 @@ TEST_CASE("nodes do not see the static variables of other nodes, starts or seeds
   options.node_arguments.clear();
   options.rate = 10;
   const std::string first = history_text(options);
-  CHECK(run_trial(options).outcome.passed());
+  CHECK(run_trial(options).result.passed());
   CHECK(history_text(options) == first);
 
   options.node_count = 2;
-  CHECK(run_trial(options).outcome.anomalies().contains("lost"));
+  CHECK(run_trial(options).result.anomalies().contains("lost"));
 
   options.node_count = 1;
   options.concurrency = "100";
-  options.faults = {FaultId::kill};
+  options.faults = {FaultKind::kill};
   options.nemesis_interval_s = 0.5;
-  CHECK(run_trial(options).outcome.anomalies().contains("lost"));
+  CHECK(run_trial(options).result.anomalies().contains("lost"));
 }
 
 TEST_CASE("a module whose state belongs to the process runs as processes, and a note says why") {
@@ -214,7 +214,7 @@ TEST_CASE("nodes that differ in the end are a failure") {
     TestOptions options = broken(workload, "none");
     options.consistency_models = {"read-uncommitted"};
     options.node_count = 2;  // these know nothing of each other
-    const Outcome results = run_trial(options).outcome;
+    const TrialResult results = run_trial(options).result;
     INFO(workload << ": " << format_summary(results));
     CHECK(results.anomalies().count("convergence") == 1);
   }
@@ -246,7 +246,7 @@ TEST_CASE("a sweep tolerates only a few seeds whose faults left nothing to judge
   TestOptions paused = broken("echo", "none");  // in most seeds its only node is, all the time
   paused.rate = 5;
   paused.time_limit_s = 2;
-  paused.faults = {FaultId::pause};
+  paused.faults = {FaultKind::pause};
   paused.nemesis_interval_s = 30;
   const SeedResults many = search_seeds({resolve(paused)}, {.seeds = 40, .processes = 2});
   CHECK(many.passed > 0);

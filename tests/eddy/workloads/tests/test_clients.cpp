@@ -75,7 +75,7 @@ std::string schema_error(const char* reply, const ReplySchema& schema) {
   port.reply(Json::parse(reply));
   const Request read[] = {{{{"type", "read"}}, schema}};
   std::string found = "no callback";
-  set_up(port, read, [&](const auto& error) { found = error.value_or(""); });
+  send_setup_requests(port, read, [&](const auto& error) { found = error.value_or(""); });
   return found;
 }
 

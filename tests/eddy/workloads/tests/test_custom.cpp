@@ -77,7 +77,7 @@ TEST_CASE("the lines that a program prints are requests") {
   const auto client = workload.client;
   FakePort port;
   port.reply({{"type", "join_ok"}});
-  set_up(port, workload.set_up, [](const auto& error) { CHECK(!error); });
+  send_setup_requests(port, workload.set_up, [](const auto& error) { CHECK(!error); });
   port.reply({{"type", "add_ok"}, {"in_reply_to", 1}, {"sum", 8}});
   CHECK(run(client, port, add).value == Json{{"to", 3}, {"amount", 5}, {"sum", 8}});
   port.reply({{"type", "read_ok"}});
@@ -129,7 +129,7 @@ TEST_CASE("the lines that a program prints about a history are mistakes") {
   CHECK(wrong.verdict() == Verdict::invalid);
   REQUIRE(wrong.count("other") == 1);
   const Finding& found = wrong.findings.at("other")[0];
-  CHECK(found.operations == std::vector<std::int64_t>{3, 1});
+  CHECK(found.op_indices == std::vector<std::int64_t>{3, 1});
   CHECK(found.text == "process 1 read 6, not 5 as process 0. See #77.");
   CHECK(check(Program("yes").checker(), history).count("wrong") > 1000);
 }

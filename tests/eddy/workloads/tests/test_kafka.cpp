@@ -96,7 +96,7 @@ TEST_CASE("some assigns include the keys that have unread messages") {
 
 TEST_CASE("kafka clients crash every 30 s on average") {
   const auto workload = make_kafka();
-  CHECK(workload.crash_interval == 10s);  // three workers
+  CHECK(workload.client_restart_interval == 10s);  // three workers
 }
 
 TEST_CASE("in the final phase each worker reads all keys from the beginning to the end") {
