@@ -50,11 +50,12 @@ TestOptions explore_defaults() {
 /// Returns the command line that reproduces this schedule.
 std::string schedule_command(const ExploredTest& test, const Schedule& schedule) {
   TestOptions defaults = explore_defaults();
-  defaults.time_limit_s = test.time_limit_s;  // this is the window
-  return command_line(test, "explore", defaults,
-                      fmt::format("--window {} --long-fault {} --script {} --schedule {}",
-                                  std::lround(1000 * test.time_limit_s), test.fault_duration / 1ms,
-                                  shell_quote(to_string(test, test.script)), to_string(schedule)));
+  defaults.time_limit_s = test.options.time_limit_s;  // this is the window
+  return command_line(
+      test.options, "explore", defaults,
+      fmt::format("--window {} --long-fault {} --script {} --schedule {}",
+                  std::lround(1000 * defaults.time_limit_s), test.fault_duration / 1ms,
+                  shell_quote(to_string(test, test.script)), to_string(schedule)));
 }
 
 /// Prints the deviations of a schedule, then saves and shows its trial. Returns the exit status.

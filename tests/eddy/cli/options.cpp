@@ -77,32 +77,34 @@ std::vector<Flag> test_flags(TestOptions& test, const Strings& names) {
   return options;
 }
 
-Test finish_options(const TestOptions& options, const std::set<std::string>& given) {
+Test finish_options(TestOptions& options, const std::set<std::string>& given) {
+  const WorkloadSpec& spec = find_workload(options.workload);
+  const auto note_unless = [&](const char* name, bool has_effect, const std::string& why) {
+    if (given.contains(name) && !has_effect)
+      options.notes.push_back(fmt::format("--{} does nothing {}", name, why));
+  };
+  const std::string in_workload = "in the workload " + spec.checker.name;
+  note_unless("topology", spec.has_topology, in_workload);
+  for (const char* name : {"key-count", "max-writes-per-key"})
+    note_unless(name, spec.has_keys, in_workload);
+  for (const char* name : {"max-txn-length", "consistency-models"})
+    note_unless(name, spec.has_transactions, in_workload);
+  note_unless("nemesis-interval", !options.faults.empty(), "without --nemesis");
+  note_unless("latency-dist", options.latency_ms > 0, "without --latency");
+  for (const char* name : {"nodes", "node", "nodes-file"})
+    note_unless(name, !given.contains("node-count"), "with --node-count, as in Maelstrom");
+
   Test test = resolve(options);
   validate(test);
   for (const std::string fault : {"loss", "duplicate"})
-    require_usage(!given.contains("p-" + fault) || contains(fault_names(test.faults), fault),
+    require_usage(!given.contains("p-" + fault) || contains(fault_names(options.faults), fault),
                   fmt::format("--p-{0} needs --nemesis {0}", fault));
-  const auto note_unless = [&](const char* name, bool has_effect, const std::string& why) {
-    if (given.contains(name) && !has_effect)
-      test.notes.push_back(fmt::format("--{} does nothing {}", name, why));
-  };
-  const std::string in_workload = "in the workload " + test.spec->checker.name;
-  note_unless("topology", test.spec->has_topology, in_workload);
-  for (const char* name : {"key-count", "max-writes-per-key"})
-    note_unless(name, test.spec->has_keys, in_workload);
-  for (const char* name : {"max-txn-length", "consistency-models"})
-    note_unless(name, test.spec->has_transactions, in_workload);
-  note_unless("nemesis-interval", !test.faults.empty(), "without --nemesis");
-  note_unless("latency-dist", test.latency_ms > 0, "without --latency");
-  for (const char* name : {"nodes", "node", "nodes-file"})
-    note_unless(name, !given.contains("node-count"), "with --node-count, as in Maelstrom");
   return test;
 }
 
 Json to_json(Test test) {
-  Json json = {{"node-arguments", test.node_arguments}};
-  for (const Flag& flag : test_flags(test))
+  Json json = {{"node-arguments", test.options.node_arguments}};
+  for (const Flag& flag : test_flags(test.options))
     if (Json value = flag.value(); !value.is_null()) json[flag.name] = std::move(value);
   json["workload"] = test.spec->checker.name;
   json["bin"] = test.program;

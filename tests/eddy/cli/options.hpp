@@ -19,7 +19,7 @@ std::vector<Flag> test_flags(TestOptions& test, const Strings& names);
 
 /// Resolves and validates the options. One that was `given` but has no effect is a UsageError if it
 /// is eddy's own, and gets a note if it is Maelstrom's, whose command lines must keep working.
-Test finish_options(const TestOptions& options, const std::set<std::string>& given);
+Test finish_options(TestOptions& options, const std::set<std::string>& given);
 
 Json to_json(Test test);
 

@@ -18,9 +18,9 @@ namespace eddy {
 namespace {
 
 /// Implements --log-net-send and --log-net-recv. Times are relative to `origin`.
-void log_network_event(const Test& test, const NetworkEvent& event, Time origin) {
+void log_network_event(const TestOptions& options, const NetworkEvent& event, Time origin) {
   const bool sent = event.kind == NetworkEvent::Kind::sent;
-  if (sent ? !test.log_net_send : !test.log_net_recv) return;
+  if (sent ? !options.log_net_send : !options.log_net_recv) return;
   const char* what = sent ? "send" : event.kind == NetworkEvent::Kind::lost ? "lost" : "recv";
   std::cerr << fmt::format("{:12.3f} ms {} #{} {}\n", glomers::to_ms(event.time - origin), what,
                            event.message_id, dump_json(event.message));
@@ -33,7 +33,7 @@ class SavedTrial {
              std::filesystem::path directory)
       : test_(test), options_(options), store_(store), directory_(std::move(directory)) {
     Provenance& from = options_.provenance;
-    if (from.again.empty()) from.again = command_line(test);
+    if (from.again.empty()) from.again = command_line(test.options);
     from.options = to_json(test);
     from.build = build_text();
   }
@@ -45,11 +45,11 @@ class SavedTrial {
     TrialHooks hooks = {.on_progress = progress.callback(), .driver = options_.driver};
     hooks.on_network_event = [&](const NetworkEvent& event) {
       log.observe(event);
-      log_network_event(test_, event, log.messages().front().sent);
+      log_network_event(test_.options, event, log.messages().front().sent);
     };
     const std::filesystem::path node_logs = directory_ / "node-logs";
     const bool has_logs = store_.attempt([&] { std::filesystem::create_directories(node_logs); });
-    hooks.node_log = {has_logs ? node_logs.string() : "", test_.log_stderr};
+    hooks.node_log = {has_logs ? node_logs.string() : "", test_.options.log_stderr};
     try {
       run_trial(test_, hooks, trial_);
     } catch (const std::exception& error) {
@@ -126,8 +126,9 @@ class SavedTrial {
 
   /// Shrinks the test, then saves and shows the result. Returns false if it no longer fails.
   bool show_smallest() {
-    Test test = resolve(shrink(trial_, ProgressLine().callback()));
-    test.log_stderr = test.log_net_send = test.log_net_recv = false;
+    TestOptions shrunk = shrink(trial_, ProgressLine().callback());
+    shrunk.log_stderr = shrunk.log_net_send = shrunk.log_net_recv = false;
+    const Test test = resolve(shrunk);
     const bool was_interrupted = clear_interrupt();
     SavedTrial smallest(test, {}, store_, directory_ / "smallest");
     smallest.run();
@@ -140,8 +141,8 @@ class SavedTrial {
 
     const std::string prefix = was_interrupted ? "(shrinking was interrupted) " : "";
     std::cout << labeled_line("smallest", prefix + smallest.trial_.result.why());
-    const std::string faults = join(fault_names(test.faults), ", ");
-    if (test.targeted && !was_interrupted)
+    const std::string faults = join(fault_names(test.options.faults), ", ");
+    if (test.options.targeted && !was_interrupted)
       std::cout << labeled_line("faults", faults.empty() ? "none required" : "required: " + faults);
     smallest.show_details();
     return true;
@@ -164,7 +165,7 @@ int run_and_show(const Test& test, const SaveOptions& options) {
     saved.run();
     return saved.finish();
   };
-  if (!test.simulate) return run();
+  if (!test.options.simulate) return run();
 
   // Use a separate process, because a simulated node may crash or never return from a handler.
   const JobResult job = run_job(run);

@@ -30,7 +30,7 @@ std::string coverage_lines(const SeedResults& results, const Test& base) {
   if (!untried.empty())
     text += labeled_line("not tried", "{} (or no effect)", join(fault_names(untried), ", "));
   if (base.spec->has_transactions)
-    text += labeled_line("checked", join(base.consistency_models, ", "));
+    text += labeled_line("checked", join(base.options.consistency_models, ", "));
   return text;
 }
 
@@ -39,8 +39,8 @@ std::string format_seeds(const SeedResults& results, const Test& base) {
   constexpr std::size_t max_listed_failures = 20;
   std::string text =
       labeled_line("tests", "{} passed, {} inconclusive, {} failed (first seed: {}{})",
-                   results.passed, results.inconclusive.size(), results.failed.size(), base.seed,
-                   results.interrupted ? "; interrupted" : "");
+                   results.passed, results.inconclusive.size(), results.failed.size(),
+                   base.options.seed, results.interrupted ? "; interrupted" : "");
   if (results.failed.empty() && results.passed > 0) text += coverage_lines(results, base);
   if (!results.inconclusive.empty())
     text += labeled_line("note", "too few operations succeeded in the inconclusive seeds: {}",
@@ -149,14 +149,14 @@ int test_command(const Arguments& args) {
   require_usage(
       limits.seeds == 1 || !(options.log_net_send || options.log_net_recv || options.log_stderr),
       "the --log-... options cannot be combined with --seeds");
-  Test test = finish_options(options, given);
+  const SeedTests tests = {finish_options(options, given)};
 
   catch_interrupts();
-  if (limits.seeds > 1) return run_seeds({test}, limits, save);
+  if (limits.seeds > 1) return run_seeds(tests, limits, save);
   std::signal(SIGXFSZ, SIG_IGN);  // treat a file that grows too large like a full disk
   int status = exit_valid;
-  for (int i = 0; i < test_count && status == exit_valid; ++i, ++test.seed)
-    status = run_and_show(test, save);
+  for (int i = 0; i < test_count && status == exit_valid; ++i, ++options.seed)
+    status = run_and_show(tests.test_for_seed(options.seed), save);
   return status;
 }
 
@@ -201,13 +201,13 @@ int fuzz_command(const Arguments& args) {
     }
   require_usage(!options.crash_tolerance || options.has_fault(FaultSpec::kills),
                 "--crash-tolerance needs a fault that kills nodes, as in --nemesis default,kill");
-  Test base = finish_options(options, given);
+  const Test base = finish_options(options, given);
   const std::string declared = base.declared ? base.declared->consistency_model : "";
   if (!given.contains("consistency-models"))
-    base.consistency_models = {declared.empty() ? base.spec->default_model : declared};
+    options.consistency_models = {declared.empty() ? base.spec->default_model : declared};
 
   catch_interrupts();
-  return run_seeds({base, SearchKind::fuzz, node_count}, limits, save);
+  return run_seeds({resolve(options), SearchKind::fuzz, node_count}, limits, save);
 }
 
 }  // namespace eddy

@@ -101,7 +101,7 @@ void write_results(const fs::path& directory, const Trial& trial, const Provenan
   if (!from.schedule.is_null()) json["schedule"] = from.schedule;
   if (trial.result.error.empty()) {
     json["net"] = trial.traffic.to_json();
-    json["rate"] = {{"target", trial.test.rate}, {"achieved", trial.rate()}};
+    json["rate"] = {{"target", trial.test.options.rate}, {"achieved", trial.rate()}};
     json["was-busy"] = trial.was_busy();
   }
   write_file(directory / "results.json", dump_json(json, 2) + '\n');

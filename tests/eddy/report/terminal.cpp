@@ -57,9 +57,8 @@ std::string format_summary(const Trial& trial) {
   if (!result.passed()) return verdict_lines(result);  // the metrics are in the report
   const Traffic& traffic = trial.traffic;
   std::string lines;
-  if (trial.test.rate > 0)
-    lines = labeled_line("rate", "{:.2f} of {:.2f} operations per second", trial.rate(),
-                         trial.test.rate);
+  if (const double target = trial.test.options.rate; target > 0)
+    lines = labeled_line("rate", "{:.2f} of {:.2f} operations per second", trial.rate(), target);
   lines += labeled_line("messages", "{} in all, {} between servers, {:.2f} per operation",
                         traffic.client_messages + traffic.server_messages, traffic.server_messages,
                         traffic.messages_per_operation());

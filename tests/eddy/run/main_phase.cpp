@@ -13,30 +13,30 @@ MainPhase::MainPhase(const TrialContext& context, Workers& workers, Random load,
       faults_{context.loop,
               context.network,
               context.cluster,
-              glomers::from_ms(1000 * test_.nemesis_interval_s),
-              test_.p_loss,
-              test_.p_duplicate,
+              glomers::from_ms(1000 * options_.nemesis_interval_s),
+              options_.p_loss,
+              options_.p_duplicate,
               std::bind_front(&TrialContext::record_fault, &context)},
       nemesis_(faults_, nemesis),
       targeted_nemesis_(faults_, targeted_nemesis) {
-  if (test_.rate > 0)  // the mean gap is clamped, so that it fits into Time
-    streams_.push_back({.mean_gap = glomers::from_ms(1000 / std::max(test_.rate, 1e-6))});
+  if (options_.rate > 0)  // the mean gap is clamped, so that it fits into Time
+    streams_.push_back({.mean_gap = glomers::from_ms(1000 / std::max(options_.rate, 1e-6))});
   if (const auto interval = context.workload.client_restart_interval)
     streams_.push_back({.mean_gap = *interval, .restarts_client = true});
 }
 
 void MainPhase::start(std::function<void()> on_over) {
   on_over_ = std::move(on_over);
-  if (test_.targeted) {
-    targeted_nemesis_.start(test_.faults);
-    nemesis_.start(faults_with(FaultSpec::permanent, test_.faults));
-    context_.loop.after(test_.time_limit(), [this] { targeted_nemesis_.stop(); });
+  if (options_.targeted) {
+    targeted_nemesis_.start(options_.faults);
+    nemesis_.start(faults_with(FaultSpec::permanent, options_.faults));
+    context_.loop.after(options_.time_limit(), [this] { targeted_nemesis_.stop(); });
   } else {
-    nemesis_.start(test_.faults);
+    nemesis_.start(options_.faults);
   }
-  context_.loop.after(test_.time_limit(), [this] { nemesis_.suspend(); });
+  context_.loop.after(options_.time_limit(), [this] { nemesis_.suspend(); });
   for (OperationStream& stream : streams_) schedule(stream, context_.loop.now());
-  context_.loop.after(test_.time_limit(), [this] { stop_load(); });
+  context_.loop.after(options_.time_limit(), [this] { stop_load(); });
 }
 
 void MainPhase::schedule(OperationStream& stream, Time due) {
@@ -78,8 +78,8 @@ void MainPhase::perform(OperationStream& stream, const std::vector<Worker*>& idl
   schedule(stream, began + draw_gap(stream.mean_gap));
 
   const std::size_t number = drawn_++;
-  if (test_.selected_operations &&
-      !std::ranges::binary_search(*test_.selected_operations, number)) {
+  if (options_.selected_operations &&
+      !std::ranges::binary_search(*options_.selected_operations, number)) {
     has_skipped_ = true;
     targeted_nemesis_.ignore_load();
     return;
@@ -96,7 +96,7 @@ void MainPhase::perform(OperationStream& stream, const std::vector<Worker*>& idl
 
 /// In a targeted test, a third of the operations start together with the previous one.
 Time MainPhase::draw_gap(Time mean) {
-  if (!test_.targeted) return random_.between(Time(0), 2 * mean);
+  if (!options_.targeted) return random_.between(Time(0), 2 * mean);
   return std::max(Time(0), random_.between(-3 * mean / 2, 3 * mean));
 }
 

@@ -40,7 +40,7 @@ class MainPhase {
   void end_if_over();
 
   const TrialContext& context_;
-  const Test& test_ = context_.test;
+  const TestOptions& options_ = context_.test.options;
   Workers& workers_;
   Random random_;
   FaultContext faults_;

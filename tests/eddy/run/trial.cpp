@@ -18,7 +18,7 @@ Sentence about_node(const std::string& node, const std::string& predicate) {
 }
 
 CheckResult check_availability(const Trial& trial, const StatsByOperation& stats) {
-  const std::optional<double> minimum = trial.test.availability;
+  const std::optional<double> minimum = trial.test.options.availability;
   CheckResult result;
   const auto begun = static_cast<double>(trial.traffic.operation_count);
   const double fraction = begun == 0 ? 1 : static_cast<double>(sum_of(stats).ok) / begun;
@@ -84,11 +84,12 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   // Only for partitions does the history record which links worked. Under targeted ones, a node may
   // legitimately wait for them to heal.
   const bool has_deadlines =
-      test.faults.empty() || (test.faults == FaultKinds{FaultKind::partition} && !test.targeted);
+      test.options.faults.empty() ||
+      (test.options.faults == FaultKinds{FaultKind::partition} && !test.options.targeted);
   const auto& check_propagation = test.spec->checker.check_propagation;
-  if (test.strict && has_deadlines && check_propagation)
+  if (test.options.strict && has_deadlines && check_propagation)
     checks["propagation"] =
-        check_propagation(trial.history, {test.nodes, glomers::from_ms(test.latency_ms)});
+        check_propagation(trial.history, {test.nodes, glomers::from_ms(test.options.latency_ms)});
 }
 
 Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_maelstrom) {
@@ -125,7 +126,7 @@ FaultCounts count_effective_faults(const Trial& trial) {
 }
 
 void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& notes) {
-  FaultKinds idle = test.possible_faults();
+  FaultKinds idle = test.options.possible_faults();
   for (const auto& [fault, count] : effective) std::erase(idle, fault);
   if (idle.empty()) return;
   notes.push_back(fmt::format("--nemesis {} did nothing: no node or message was affected",
@@ -141,7 +142,7 @@ TrialResult check_trial(const Trial& trial) {
   if (test.tolerance == glomers::CrashTolerance::survivors && checker.stores_data())
     of_survivors = history_of_survivors(history);
   const History& guaranteed_history = of_survivors ? *of_survivors : history;
-  CheckResult workload = check(checker, guaranteed_history, {test.consistency_models});
+  CheckResult workload = check(checker, guaranteed_history, {test.options.consistency_models});
   check_nodes_recover(history, trial.main_phase_duration + 5s, workload);
 
   const StatsByOperation stats = operation_stats(checker, history);
@@ -154,8 +155,8 @@ TrialResult check_trial(const Trial& trial) {
         check_crash_tolerance(checker, guaranteed_history, *trial.first_final);
   add_extra_checks(trial, checks);
 
-  TrialResult result = {
-      combine_checks(checker, history, std::move(workload), std::move(checks), test.strict)};
+  TrialResult result = {combine_checks(checker, history, std::move(workload), std::move(checks),
+                                       test.options.strict)};
   result.is_explained_by_faults = !result.passed() && faults_explain(trial, result);
   result.notes = notes_on_trial(trial, result, passes_maelstrom);
   return result;

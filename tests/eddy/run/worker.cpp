@@ -20,7 +20,7 @@ void TrialContext::record_fault(const std::string& f, const Json& value) const {
 std::unique_ptr<NetworkPort> TrialContext::connect(std::int64_t number, const std::string& node,
                                                    Time reply_timeout) const {
   // A node that gets a forwarded request twice legitimately replies twice.
-  auto* const strays = test.has_fault(FaultKind::duplicate) ? nullptr : &stray_replies;
+  auto* const strays = test.options.has_fault(FaultKind::duplicate) ? nullptr : &stray_replies;
   const std::string client = fmt::format("c{}", number);
   return std::make_unique<NetworkPort>(loop, network, client, node, reply_timeout, strays);
 }
@@ -31,7 +31,8 @@ Worker::Worker(const TrialContext& context, int number, std::string node)
 }
 
 void Worker::open_client() {
-  const int set_up_clients = process_ < context_.test.worker_count ? 0 : context_.test.node_count;
+  const int set_up_clients =
+      process_ < context_.test.worker_count ? 0 : context_.test.options.node_count;
   port_ = context_.connect(1 + process_ + set_up_clients, node_, context_.workload.reply_timeout);
   client_ = context_.workload.client;
   needs_client_ = false;

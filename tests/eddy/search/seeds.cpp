@@ -21,7 +21,7 @@ namespace {
 /// Returns the results of this one seed.
 SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
-  const std::string prefix = fmt::format("seed {}: ", test.seed);
+  const std::string prefix = fmt::format("seed {}: ", test.options.seed);
   TrialHooks hooks;
   if (test.hosting == Hosting::traced)  // in modules, measuring progress would slow down the search
     hooks.on_progress = [&](const std::string& line) {
@@ -41,9 +41,9 @@ SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
     for (const auto& [kind, note] : strict_only_notes(trial.result))
       seed.strict_only[kind] = prefix + note;
   } else if (status == TrialResult::Status::inconclusive) {
-    seed.inconclusive = {test.seed};
+    seed.inconclusive = {test.options.seed};
   } else {
-    seed.failed[test.seed] = trial.result.why();
+    seed.failed[test.options.seed] = trial.result.why();
   }
   return seed;
 }
@@ -104,21 +104,21 @@ SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
   const auto started = std::chrono::steady_clock::now();
   SeedResults results;
   const auto job = [&](std::uint64_t i) {
-    return Json(run_seed(tests.test_for_seed(tests.base.seed + i), on_progress));
+    return Json(run_seed(tests.test_for_seed(tests.base.options.seed + i), on_progress));
   };
   const auto on_result = [&](std::uint64_t i, const JobResult& result) {
     if (result.error.empty())
       add_seed(result.value.get<SeedResults>(), results);
     else
-      results.failed[tests.base.seed + i] = result.error;
+      results.failed[tests.base.options.seed + i] = result.error;
     const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - started;
     if (limits.time_s > 0 && elapsed.count() >= limits.time_s) return false;
     return limits.keep_going || results.failed.empty();
   };
   const auto on_wait = [&] {
     const std::string of_all = limits.time_s > 0 ? "" : fmt::format(" of {}", limits.seeds);
-    on_progress(fmt::format("{}: {}{} tests passed, {} failed", tests.base.workload, results.passed,
-                            of_all, results.failed.size()));
+    on_progress(fmt::format("{}: {}{} tests passed, {} failed", tests.base.options.workload,
+                            results.passed, of_all, results.failed.size()));
   };
   try {
     run_jobs(limits.seeds, limits.processes, job, on_result, on_wait);
@@ -130,7 +130,7 @@ SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
 }
 
 Test SeedTests::test_for_seed(std::uint64_t seed) const {
-  TestOptions test = base;
+  TestOptions test = base.options;
   test.seed = seed;
   if (kind != SearchKind::fuzz) return resolve(test);
 

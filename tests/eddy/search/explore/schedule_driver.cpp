@@ -83,7 +83,7 @@ class ExploredFaults {
 
   bool can_crash(const std::string& node) const {
     const std::size_t count = context_.cluster.ids().size();
-    return test_.has_fault(FaultKind::crash_stop) && !is_stopped(node) &&
+    return test_.options.has_fault(FaultKind::crash_stop) && !is_stopped(node) &&
            count - context_.cluster.survivors().size() < max_crashes(count);
   }
 
@@ -281,7 +281,7 @@ class ScheduleDriver : public TrialDriver {
     const auto ask = [this](const std::string& event) { return is_late(event); };
     script_.emplace(test_, context.loop, workers, hasher_, ask, [this] { end_if_over(); });
     on_over_ = std::move(on_over);
-    context.loop.after(test_.time_limit(), [this] { end_window(); });
+    context.loop.after(test_.options.time_limit(), [this] { end_window(); });
     script_->plan_next();
   }
 
@@ -335,7 +335,7 @@ class ScheduleDriver : public TrialDriver {
       offered.insert(offered.end(), {Deviation::cut, Deviation::deaf, Deviation::mute,
                                      Deviation::paused, Deviation::killed, Deviation::dead});
     if (is_node(member) && faults_->can_crash(member)) offered.push_back(Deviation::crashed);
-    offered = filter_deviations(offered, test_.faults);
+    offered = filter_deviations(offered, test_.options.faults);
     for (;;) {
       std::vector<Deviation> now = offered;
       if (script_->can_begin_early()) now.push_back(Deviation::early);

@@ -46,7 +46,8 @@ void check_script(const Test& test, const ClientScript& script) {
   for (const ScriptedOperation& operation : script) {
     const std::string& f = operation.invocation.f;
     const Json& value = operation.invocation.value;
-    require_usage(examples.contains(f), fmt::format("{} has no operation '{}'", test.workload, f));
+    require_usage(examples.contains(f),
+                  fmt::format("{} has no operation '{}'", test.options.workload, f));
     const Json& example = examples[f];
     bool fits =
         example.is_array() ? has_form_of(value, example) : example.is_null() == value.is_null();
@@ -59,7 +60,7 @@ void check_script(const Test& test, const ClientScript& script) {
 
 /// Unless a script names a client, the clients of a node take turns.
 std::size_t default_client(const Test& test, std::size_t turn) {
-  return turn % static_cast<std::size_t>(std::max(1, test.worker_count / test.node_count));
+  return turn % static_cast<std::size_t>(std::max(1, test.worker_count / test.options.node_count));
 }
 
 /// The number of operations so far, by node.
@@ -96,7 +97,7 @@ ScriptedOperation parse_operation(const Test& test, const std::string& text, Tur
 
 ClientScript generate_script(const Test& test, std::size_t count) {
   const auto workers = static_cast<std::size_t>(test.worker_count);
-  Random random(test.seed);
+  Random random(test.options.seed);
   const ScriptGenerator generate = make_script_generator(test, random);
   ClientScript script;
   for (std::size_t i = 0; i < count; ++i) {
@@ -110,12 +111,13 @@ ClientScript generate_script(const Test& test, std::size_t count) {
   return script;
 }
 
-ClientScript example_script(Test test) {
+ClientScript example_script(const Test& test) {
   const std::size_t count = 50 + 10 * static_cast<std::size_t>(test.worker_count);
-  test.seed = 0;
+  TestOptions options = test.options;
+  options.seed = 0;
   ClientScript example;
   std::set<std::string> names;
-  for (const ScriptedOperation& operation : generate_script(test, count))
+  for (const ScriptedOperation& operation : generate_script(resolve(options), count))
     if (names.insert(operation.invocation.f).second || example.size() < 2)
       example.push_back({example.size() == 1 ? operation.worker : 0, operation.invocation});
   return example;

@@ -22,7 +22,7 @@ using ClientScript = std::vector<ScriptedOperation>;
 ClientScript generate_script(const Test& test, std::size_t count);
 
 /// Returns a short script that contains each type of operation.
-ClientScript example_script(Test test);
+ClientScript example_script(const Test& test);
 
 /// Parses operations such as "n0 broadcast 1; wait 5000; n1 read": a node, an operation and its
 /// value as JSON. A node's clients take turns, unless one is named: "n0/1" is the second client of

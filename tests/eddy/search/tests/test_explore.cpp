@@ -33,7 +33,7 @@ ExploredTest tiny(const std::string& workload, const std::string& script, int no
 
 /// Returns the test as it is after a change of its options.
 ExploredTest resolved(const ExploredTest& changed) {
-  return {resolve(changed), changed.script};
+  return {resolve(changed.options), changed.script};
 }
 
 /// Runs all schedules with up to `left` more deviations, without looking at states. Returns whether
@@ -85,7 +85,7 @@ TEST_CASE("schedules and scripts are written and read") {
   CHECK(to_string(test, test.script) == text);
   for (const char* wrong : {"", "n7 read", "n0", "n0 broadcast {", "wait long; n0 read"})
     CHECK_THROWS_AS(parse_script(test, wrong), UsageError);
-  TestOptions one_client = test;
+  TestOptions one_client = test.options;
   one_client.concurrency = "1";
   CHECK_THROWS_AS(parse_script(resolve(one_client), "n1 read"), UsageError);
 }
@@ -121,7 +121,7 @@ TEST_CASE("a history on which the checker gives up fails, as in a sweep") {
   std::string script;
   for (int i = 0; i < 20; ++i) script += "n0 generate;";
   ExploredTest test = tiny("unique-ids", script, 1, {}, "mixed-ids");
-  test.strict = false;
+  test.options.strict = false;
   const Exploration found = explore(test, {.deviations = 0});
   REQUIRE(found.failure);
   CHECK(found.failure->anomalies == "not-comparable");
@@ -138,7 +138,7 @@ TEST_CASE("a schedule that leaves nothing to judge is inconclusive") {
   CHECK(killed.levels.at(1).inconclusive > 0);
 
   ExploredTest paused = tiny("broadcast", "n0 broadcast 1", 2, {"pause"});
-  paused.time_limit_s = 10;
+  paused.options.time_limit_s = 10;
   CHECK(explore(paused, {.deviations = 1}).levels.at(1).inconclusive == 0);
   paused.fault_duration = 8s;  // longer than a client waits
   CHECK(explore(paused, {.deviations = 1}).levels.at(1).inconclusive > 0);
@@ -157,14 +157,14 @@ TEST_CASE("programs in any language are explored") {
     return;
   }
   ExploredTest test = tiny("broadcast", "n0 broadcast 1", 2, {"loss", "slow"});
-  test.strict = false;
-  test.bin = PROGRAMS "/node.py";
-  test.node_arguments = {"none"};
+  test.options.strict = false;
+  test.options.bin = PROGRAMS "/node.py";
+  test.options.node_arguments = {"none"};
   test = resolved(test);
   const Exploration passes = explore(test, {.deviations = 1, .processes = 2});
   CHECK(!passes.failure);
   CHECK(passes.sum(&DeviationLevel::run) > 5);
-  test.node_arguments = {"sends-once"};
+  test.options.node_arguments = {"sends-once"};
   const Exploration fails = explore(test, {.deviations = 1});
   REQUIRE(fails.failure);
   CHECK(fails.failure->anomalies == "lost");
@@ -197,7 +197,7 @@ TEST_CASE("a script may only have the operations of its workload") {
 TEST_CASE("a node may crash for good, even when it is idle") {
   ExploredTest test = tiny("broadcast", "n0 broadcast 1; n1 broadcast 2", 2, {"crash-stop"});
   CHECK(!explore(test, {.deviations = 2}).failure);
-  test.crash_tolerance = glomers::CrashTolerance::durable;
+  test.options.crash_tolerance = glomers::CrashTolerance::durable;
   test = resolved(test);
   const Exploration found = explore(test, {.deviations = 1});
   CHECK(found.failure.value().anomalies == "lost");
@@ -209,7 +209,7 @@ TEST_CASE("a node may crash for good, even when it is idle") {
 
 TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
   for (const std::string& workload : workload_names()) {
-    TestOptions options = tiny("echo", "n0 echo 1", 2, {});
+    TestOptions options = tiny("echo", "n0 echo 1", 2, {}).options;
     options.workload = workload;
     options.concurrency = "2n";
     const Test test = resolve(options);
@@ -224,7 +224,7 @@ TEST_CASE("drawn scripts and examples are valid scripts of their workloads") {
 }
 
 TEST_CASE("a script names a client whose turn it is not, and adds up consecutive waits") {
-  TestOptions options = tiny("echo", "n0 echo 1", 2, {});
+  TestOptions options = tiny("echo", "n0 echo 1", 2, {}).options;
   options.concurrency = "3";
   const Test test = resolve(options);
   const std::string text = to_string(test, generate_script(test, 3));
@@ -241,7 +241,7 @@ TEST_CASE("each naive node fails with the script of every seed") {
         std::pair("g-counter", "g_counter"), std::pair("kafka", "kafka_log"),
         std::pair("txn-rw-register", "txn_rw_register")}) {
     ExploredTest test = tiny("echo", "n0 echo 1", 2, {"loss"});
-    TestOptions& options = test;
+    TestOptions& options = test.options;
     options.workload = workload;
     options.bin = fmt::format(BUILD "/{0}/naive_{0}", node);
     options.strict = false;
