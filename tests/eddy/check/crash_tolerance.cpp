@@ -65,12 +65,11 @@ History history_of_survivors(History history) {
   return history;
 }
 
-CheckResult check_crash_tolerance(const Checker& checker, const History& history,
-                                  std::int64_t first_final) {
+CheckResult check_crash_tolerance(const Checker& checker, const History& history) {
   CrashHistory crashes;
   for (const Operation& op : completed_operations(history)) {
     const Op& completion = op.completion;
-    if (op.invocation.index < first_final) {
+    if (op.invocation.phase == Phase::main) {
       if (completion.type == OpType::ok) crashes.main_phase.push_back(op);
     } else if (!contains(checker.client_operations, completion.f)) {
       if (completion.type == OpType::ok)

@@ -12,8 +12,7 @@ History history_of_survivors(History history);
 
 /// Checks that acknowledged data survived the crashes. Maelstrom's checkers cannot do this, because
 /// they do not compare the final reads of different nodes. Each node that received final operations
-/// must also complete one. The final operations start at index `first_final`.
-CheckResult check_crash_tolerance(const Checker& checker, const History& history,
-                                  std::int64_t first_final);
+/// must also complete one. Requires Op::phase.
+CheckResult check_crash_tolerance(const Checker& checker, const History& history);
 
 }  // namespace eddy

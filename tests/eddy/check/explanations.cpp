@@ -43,7 +43,8 @@ int rank_of(const Explanation& each) {
 }
 
 /// Returns the findings to explain, most relevant first.
-std::vector<Explanation> all_findings(const History& history, const Results& results) {
+std::vector<Explanation> all_findings(const History& history, const CheckResult& workload,
+                                      const ChecksByName& other_checks) {
   std::vector<Explanation> all;
   const auto add = [&](const std::string& source, const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)
@@ -55,14 +56,14 @@ std::vector<Explanation> all_findings(const History& history, const Results& res
       }
   };
   for (const Verdict verdict : {Verdict::invalid, Verdict::unknown}) {
-    if (results.workload.verdict() == verdict) add(workload_check, results.workload);
-    for (const auto& [source, result] : results.other_checks)
+    if (workload.verdict() == verdict) add(workload_check, workload);
+    for (const auto& [source, result] : other_checks)
       if (result.verdict() == verdict) add(source, result);
   }
   if (all.empty()) return all;
   add(causes_source, causes_in(history));
-  if (const auto late = results.other_checks.find(late_replies_check);
-      late != results.other_checks.end() && late->second.verdict() == Verdict::valid)
+  if (const auto late = other_checks.find(late_replies_check);
+      late != other_checks.end() && late->second.verdict() == Verdict::valid)
     add(causes_source, late->second);
   std::ranges::stable_sort(all, {}, rank_of);
   return all;
@@ -109,16 +110,12 @@ std::string describe_operation(const Operation& op) {
   return text + (reply == short_json(invocation.value) ? ", ok" : " -> " + reply);
 }
 
-/// Returns "lost", or "lost (8 like this)".
-std::string title_of(const std::string& kind, std::size_t count) {
-  return count == 1 ? kind : fmt::format("{} ({} like this)", kind, count);
-}
-
 }  // namespace
 
-std::vector<Explanation> explain(const History& history, const Results& results) {
+std::vector<Explanation> explain(const History& history, const CheckResult& workload,
+                                 const ChecksByName& other_checks) {
   std::vector<Explanation> explanations;
-  const std::vector<Explanation> findings = all_findings(history, results);
+  const std::vector<Explanation> findings = all_findings(history, workload, other_checks);
   if (findings.empty()) return explanations;
   const std::vector<OpAndPartner> pairs = pair_ops(history);
   const std::vector<FaultSpan> faults = fault_spans(history);
@@ -168,6 +165,10 @@ Sentence summarize_errors(const History& history, const std::string& f) {
                   client_of(*first), text);
 }
 
+std::string title_of(const std::string& kind, std::size_t count) {
+  return count == 1 ? kind : fmt::format("{} ({} like this)", kind, count);
+}
+
 Strings format_explanation(const Explanation& explanation) {
   Strings lines = {explanation.text};
   if (!explanation.cause.empty()) lines.insert(lines.begin(), explanation.cause);
@@ -175,19 +176,6 @@ Strings format_explanation(const Explanation& explanation) {
   lines.insert(lines.end(), explanation.evidence.begin(), explanation.evidence.end());
   if (!explanation.active_faults.empty()) lines.push_back(explanation.active_faults);
   return lines;
-}
-
-std::map<std::string, std::string> strict_only_notes(const Results& results) {
-  std::map<std::string, std::string> notes;
-  const auto add = [&](const CheckResult& result) {
-    for (const auto& [kind, findings] : result.findings)
-      if (findings.front().is_strict_only())
-        notes[kind] = fmt::format("--strict would fail this test: {}: {}",
-                                  title_of(kind, result.count(kind)), findings.front().text);
-  };
-  add(results.workload);
-  for (const auto& [name, result] : results.other_checks) add(result);
-  return notes;
 }
 
 }  // namespace eddy

@@ -1,14 +1,33 @@
 #pragma once
 
-#include "tests/eddy/check/results.hpp"
+#include "tests/eddy/check/findings.hpp"
 
 // Turns findings into readable explanations.
 
 namespace eddy {
 
+/// A finding, with context from the history and the messages.
+struct Explanation : Finding {
+  std::string source;              ///< workload_check, causes_source or a key of ChecksByName
+  Strings evidence = {};           ///< "1.204 s: c4 of n0, write [3,5], ok"
+  std::string active_faults = {};  ///< describes the faults that affected its nodes
+  std::string cause = {};          ///< derived from the messages, if they are available
+  std::optional<std::size_t> message = {};  ///< the id of the message that `cause` refers to
+};
+
+// Checks that other code refers to by name.
+inline constexpr char workload_check[] = "workload";
+inline constexpr char stats_check[] = "stats";  ///< also the kind of its findings
+inline constexpr char availability_check[] = "availability";
+inline constexpr char late_replies_check[] = "late-replies";
+inline constexpr char causes_source[] = "causes";  ///< may explain anomalies, but is not one
+
+using ChecksByName = std::map<std::string, CheckResult>;
+
 /// Returns the findings of all failed checks: possible causes first, then the workload's findings,
 /// then the others. Findings with the same kind, nodes and faults are merged.
-std::vector<Explanation> explain(const History& history, const Results& results);
+std::vector<Explanation> explain(const History& history, const CheckResult& workload,
+                                 const ChecksByName& other_checks);
 
 /// Counts the errors of the operations named `f`, or of all if `f` is empty, and quotes the first:
 /// "2 crash, 1 net-timeout. The first was the read of c1 of n0: \"no handler for read\"."
@@ -17,7 +36,7 @@ Sentence summarize_errors(const History& history, const std::string& f);
 /// Formats an explanation for the terminal: its cause, text, evidence and active faults.
 Strings format_explanation(const Explanation& explanation);
 
-/// Returns a note for each kind of finding that only --strict would count.
-std::map<std::string, std::string> strict_only_notes(const Results& results);
+/// Returns "lost", or "lost (8 like this)".
+std::string title_of(const std::string& kind, std::size_t count);
 
 }  // namespace eddy

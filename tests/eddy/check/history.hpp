@@ -20,6 +20,9 @@ enum class OpType { invoke, ok, fail, info };
 
 const char* to_string(OpType type);
 
+/// The main phase has the load and the faults. The final phase begins after the recovery from them.
+enum class Phase { main, final };
+
 /// The process number of the nemesis. Clients count from 0.
 inline constexpr std::int64_t nemesis_process = -1;
 
@@ -39,12 +42,13 @@ struct Op {
   std::int64_t process = 0;
   std::string f;
   Json value;
-  bool final = false;
+  bool final = false;    ///< Maelstrom's mark, which some workloads omit in the final phase
   Json error = nullptr;  ///< in any form; null if there is none
   Json extra = nullptr;  ///< an object with the workload's own fields; null if there are none
-  // The client and its node are known only during a test, and are not serialized.
+  // The client, its node and the phase are known only during a test, and are not serialized.
   std::string client = {};  ///< "c4"
   std::string node = {};    ///< "n0"
+  Phase phase = Phase::main;
 
   /// An error is a name, or a list [name, text, ...]. The name is null if there is no error.
   const Json& error_name() const { return error.is_array() && !error.empty() ? error[0] : error; }

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/eddy/check/explanations.hpp"
+#include "tests/eddy/check/crash_tolerance.hpp"
 
 namespace eddy {
 namespace {
@@ -21,6 +21,47 @@ void promote_strict_findings(CheckResult& result) {
   for (auto& [kind, findings] : result.findings)
     for (Finding& finding : findings)
       if (finding.is_strict_only()) finding.severity = Severity::invalid;
+}
+
+CheckResult check_reply_format(const History& history) {
+  CheckResult result;
+  for (const Op& op : history) {
+    if (!op.has_error(malformed_reply) || op.error.size() != 3) continue;
+    result.add(malformed_reply,
+               Sentence("{} sent `{}` and received a malformed reply: {}, got {}", client_of(op),
+                        op.f, op.error_text(), op.error[2].get<std::string>()));
+  }
+  return result;
+}
+
+CheckResult check_some_succeed(const History& history, const StatsByOperation& stats) {
+  CheckResult result;
+  for (const auto& [f, each] : stats)
+    if (!each.is_served)
+      result.add(stats_check,
+                 Sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
+                          summarize_errors(history, f)),
+                 Symptom::too_little_data);
+  return result;
+}
+
+/// Reports nodes whose final state is unknown, because they completed no operation that is marked
+/// as final or was invoked after `settled`.
+void check_nodes_recover(const History& history, Time settled, CheckResult& result) {
+  std::map<std::string, std::vector<const Op*>> final_ops;  // by node
+  for (const auto& [invocation, op] : completed_operations(history))
+    if (invocation.final || invocation.time_ns > settled.count()) final_ops[op.node].push_back(&op);
+  const auto is_answer = [](auto op) { return op->type == OpType::ok || op->is_missing_key(); };
+  for (const auto& [node, ops] : final_ops) {
+    if (std::ranges::any_of(ops, is_answer)) continue;
+    const Op& first = *ops.front();
+    result.add_strict_only(
+        "no-final-read",
+        Sentence("{}'s final state was not checked: all {} final operations failed. The {} by {} "
+                 "ended with {}. Nodes must reply again within 10 s after the last fault.",
+                 node.empty() ? "a node" : node, ops.size(), first.f, client_of(first),
+                 first.error));
+  }
 }
 
 }  // namespace
@@ -61,88 +102,72 @@ double achieved_rate(const History& history, Time duration) {
   return 1000 * static_cast<double>(begun) / glomers::to_ms(duration);
 }
 
-CheckResult check_reply_format(const History& history) {
-  CheckResult result;
-  for (const Op& op : history) {
-    if (!op.has_error(malformed_reply) || op.error.size() != 3) continue;
-    result.add(malformed_reply,
-               Sentence("{} sent `{}` and received a malformed reply: {}, got {}", client_of(op),
-                        op.f, op.error_text(), op.error[2].get<std::string>()));
+Results check_history(const Checker& checker, const History& history, const CheckOptions& options,
+                      bool strict, const std::optional<TrialFacts>& trial) {
+  const TrialFacts facts = trial.value_or(TrialFacts());
+  std::optional<History> of_survivors;
+  // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
+  if (facts.excuses_crashed_nodes && checker.stores_data())
+    of_survivors = history_of_survivors(history);
+  const History& guaranteed_history = of_survivors ? *of_survivors : history;
+
+  CheckResult workload = check(checker, guaranteed_history, options);
+  StatsByOperation stats = operation_stats(checker, history);
+  ChecksByName others = facts.checks;
+  if (trial || strict) {
+    check_nodes_recover(history, facts.settled, workload);
+    others[stats_check] = check_some_succeed(history, stats);
+    others["malformed-replies"] = check_reply_format(history);
   }
-  return result;
-}
+  if (facts.checks_crash_tolerance && workload.count(finding_kind::lost) == 0)
+    others["crash-tolerance"] = check_crash_tolerance(checker, guaranteed_history);
 
-CheckResult check_some_succeed(const History& history, const StatsByOperation& stats) {
-  CheckResult result;
-  for (const auto& [f, each] : stats)
-    if (!each.is_served)
-      result.add(stats_check,
-                 Sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
-                          summarize_errors(history, f)),
-                 Symptom::too_little_data);
-  return result;
-}
-
-void check_nodes_recover(const History& history, Time load_end, CheckResult& result) {
-  std::map<std::string, std::vector<const Op*>> final_ops;  // by node
-  for (const auto& [invocation, op] : completed_operations(history))
-    if (invocation.final || invocation.time_ns > load_end.count())
-      final_ops[op.node].push_back(&op);
-  const auto is_answer = [](auto op) { return op->type == OpType::ok || op->is_missing_key(); };
-  for (const auto& [node, ops] : final_ops) {
-    if (std::ranges::any_of(ops, is_answer)) continue;
-    const Op& first = *ops.front();
-    result.add_strict_only(
-        "no-final-read",
-        Sentence("{}'s final state was not checked: all {} final operations failed. The {} by {} "
-                 "ended with {}. Nodes must reply again within 10 s after the last fault.",
-                 node.empty() ? "a node" : node, ops.size(), first.f, client_of(first),
-                 first.error));
-  }
-}
-
-Results combine_checks(const Checker& checker, const History& history, CheckResult workload,
-                       ChecksByName other_checks, bool strict) {
-  Results results;
-  results.stats = operation_stats(checker, history);
-  for (auto& [name, result] : other_checks) {
+  bool passes_maelstrom = workload.verdict() == Verdict::valid;
+  Verdict verdict = Verdict::valid;
+  for (auto& [name, result] : others) {
+    if (name == stats_check || name == availability_check)
+      passes_maelstrom &= result.verdict() == Verdict::valid;
     if (strict) promote_strict_findings(result);
-    results.verdict = std::max(results.verdict, result.verdict());
+    verdict = std::max(verdict, result.verdict());
   }
   if (strict) promote_strict_findings(workload);
-  if (results.passed() && workload.verdict() == Verdict::valid && results.stats.empty())
+  if (verdict == Verdict::valid && workload.verdict() == Verdict::valid && stats.empty())
     workload.add("no-operations", "no operation completed, so there is nothing to check.", {},
                  strict ? Severity::invalid : Severity::strict_only);
-  results.verdict = std::max(results.verdict, workload.verdict());
-  results.workload = std::move(workload);
-  results.other_checks = std::move(other_checks);
-  results.explanations = explain(history, results);
-  return results;
+  verdict = std::max(verdict, workload.verdict());
+  std::vector<Explanation> explanations = explain(history, workload, others);
+  return {verdict,          std::move(workload), std::move(others), std::move(explanations),
+          std::move(stats), passes_maelstrom};
 }
 
-Results check_history(const Checker& checker, const History& history, const CheckOptions& options,
-                      bool strict) {
-  CheckResult workload = check(checker, history, options);
-  ChecksByName other_checks;
-  if (strict) {
-    check_nodes_recover(history, glomers::never, workload);
-    other_checks = {{stats_check, check_some_succeed(history, operation_stats(checker, history))},
-                    {"malformed-replies", check_reply_format(history)}};
-  }
-  return combine_checks(checker, history, std::move(workload), std::move(other_checks), strict);
+std::vector<Explanation> Results::explained_anomalies() const {
+  std::vector<Explanation> all = explanations;
+  std::erase_if(all, [](const Explanation& each) { return each.source == causes_source; });
+  return all;
 }
 
 std::set<std::string> Results::anomalies() const {
   std::set<std::string> kinds;
-  for (const Explanation& each : explanations)
-    if (each.source != causes_source) kinds.insert(each.kind);
+  for (const Explanation& each : explained_anomalies()) kinds.insert(each.kind);
   return kinds;
 }
 
 std::string Results::first_anomaly() const {
-  for (const Explanation& explanation : explanations)
-    if (explanation.source != causes_source) return explanation.kind;
-  return "";
+  const std::vector<Explanation> all = explained_anomalies();
+  return all.empty() ? "" : all.front().kind;
+}
+
+std::map<std::string, std::string> Results::strict_only_notes() const {
+  std::map<std::string, std::string> notes;
+  const auto add = [&](const CheckResult& result) {
+    for (const auto& [kind, findings] : result.findings)
+      if (findings.front().is_strict_only())
+        notes[kind] = fmt::format("--strict would fail this test: {}: {}",
+                                  title_of(kind, result.count(kind)), findings.front().text);
+  };
+  add(workload);
+  for (const auto& [name, result] : other_checks) add(result);
+  return notes;
 }
 
 }  // namespace eddy

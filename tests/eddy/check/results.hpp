@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tests/eddy/check/checker.hpp"
+#include "tests/eddy/check/explanations.hpp"
 
 // Combines a workload's checker with the checks for all workloads, and explains failures.
 
@@ -37,24 +38,6 @@ OperationStats sum_of(const StatsByOperation& stats);
 /// Returns the number of invocations per second during the main phase.
 double achieved_rate(const History& history, Time duration);
 
-/// A finding, with context from the history and the messages.
-struct Explanation : Finding {
-  std::string source;     ///< workload_check, causes_source or a key of Results::other_checks
-  Strings evidence = {};  ///< "1.204 s: c4 of n0, write [3,5], ok"
-  std::string active_faults = {};           ///< describes the faults that affected its nodes
-  std::string cause = {};                   ///< derived from the messages, if they are available
-  std::optional<std::size_t> message = {};  ///< the id of the message that `cause` refers to
-};
-
-// Checks that other code refers to by name.
-inline constexpr char workload_check[] = "workload";
-inline constexpr char stats_check[] = "stats";  ///< also the kind of its findings
-inline constexpr char availability_check[] = "availability";
-inline constexpr char late_replies_check[] = "late-replies";
-inline constexpr char causes_source[] = "causes";  ///< may explain anomalies, but is not one
-
-using ChecksByName = std::map<std::string, CheckResult>;
-
 /// The results of all checks of one history.
 struct Results {
   Verdict verdict = Verdict::valid;       ///< the worst verdict of any check
@@ -62,30 +45,30 @@ struct Results {
   ChecksByName other_checks;              ///< "availability", "quiescence", ...
   std::vector<Explanation> explanations;  ///< why the verdict is not valid
   StatsByOperation stats;
+  bool passes_maelstrom = false;  ///< whether the checks that Maelstrom also has are valid
 
   bool passed() const { return verdict == Verdict::valid; }
-  /// Returns the kinds of the explanations, except for possible causes: "lost", "G1a".
+  /// Returns the explanations of anomalies, without those of their possible causes.
+  std::vector<Explanation> explained_anomalies() const;
+  /// Returns the kinds of these: "lost", "G1a".
   std::set<std::string> anomalies() const;
-  /// Returns the kind of the first explanation that is not a possible cause, or "".
+  /// Returns the kind of the first of these, or "".
   std::string first_anomaly() const;
+  /// Returns a note for each kind of finding that only --strict would count.
+  std::map<std::string, std::string> strict_only_notes() const;
 };
 
-/// Checks a history from any source. If `strict`, anomalies that Maelstrom overlooks also count.
+/// What a trial knows beyond its history.
+struct TrialFacts {
+  Time settled = glomers::never;  ///< nodes must answer operations that are invoked after this time
+  bool excuses_crashed_nodes = false;   ///< see history_of_survivors()
+  bool checks_crash_tolerance = false;  ///< see check_crash_tolerance()
+  ChecksByName checks = {};             ///< of the trial's nodes, messages and options
+};
+
+/// Runs all checks of a history from any source, derives the verdict, and explains it. If `strict`,
+/// anomalies that Maelstrom overlooks also count. `trial` is not set for a saved history.
 Results check_history(const Checker& checker, const History& history, const CheckOptions& options,
-                      bool strict = false);
-
-/// Combines the results of checks that the caller has run into a verdict, and explains it.
-Results combine_checks(const Checker& checker, const History& history, CheckResult workload,
-                       ChecksByName other_checks, bool strict);
-
-/// Requires OperationStats::is_served for each operation name.
-CheckResult check_some_succeed(const History& history, const StatsByOperation& stats);
-
-/// Reports malformed replies.
-CheckResult check_reply_format(const History& history);
-
-/// Requires each node to complete a final operation, because its final state is unknown otherwise.
-/// An operation is final if it is marked as such, or was invoked after `load_end`.
-void check_nodes_recover(const History& history, Time load_end, CheckResult& result);
+                      bool strict = false, const std::optional<TrialFacts>& trial = {});
 
 }  // namespace eddy

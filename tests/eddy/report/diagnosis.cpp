@@ -293,10 +293,9 @@ TrialResult diagnose(const Trial& trial, const MessageLog& log) {
   explain_timeouts(trial, result);
 
   // The other causes need every message, and the log has none from a silenced node.
-  const auto is_silenced = [](const Explanation& each) {
-    return each.kind == finding_kind::silenced;
-  };
-  if (!log.is_complete() || std::ranges::any_of(explanations, is_silenced)) return result;
+  const std::string silenced = finding_kind::silenced;
+  if (!log.is_complete() || std::ranges::count(explanations, silenced, &Finding::kind) > 0)
+    return result;
   for (Explanation& explanation : explanations) {
     const auto& [key, value, symptom] = explanation.subject;
     Cause cause;

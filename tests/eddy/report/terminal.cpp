@@ -19,7 +19,7 @@ std::string verdict_lines(const TrialResult& result) {
     text += labeled_line("", "and {} more", all.size() - max_explanations);
   text += note_lines(result.notes);
   if (result.passed())
-    for (const auto& [kind, note] : strict_only_notes(result))
+    for (const auto& [kind, note] : result.strict_only_notes())
       if (kind != finding_kind::silenced)
         text += labeled_line("note", note);  // among the notes already
   return text;

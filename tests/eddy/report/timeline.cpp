@@ -142,9 +142,8 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
   }
   const std::set<std::int64_t> named_ops = trial.mentioned_ops();
   for (const Op& op : trial.history) {
-    const bool is_final = trial.first_final && op.index >= *trial.first_final;
     const TimelineEvent::Kind kind = named_ops.contains(op.index) ? named
-                                     : is_final                   ? other
+                                     : op.phase == Phase::final   ? other
                                                                   : operation;
     events.push_back({Time(op.time_ns), describe_in_timeline(op), kind});
   }

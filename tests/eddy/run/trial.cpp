@@ -5,9 +5,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "tests/eddy/check/crash_tolerance.hpp"
-#include "tests/eddy/check/explanations.hpp"
-
 namespace eddy {
 namespace {
 
@@ -17,11 +14,12 @@ Sentence about_node(const std::string& node, const std::string& predicate) {
   return sentence;
 }
 
-CheckResult check_availability(const Trial& trial, const StatsByOperation& stats) {
+CheckResult check_availability(const Trial& trial) {
   const std::optional<double> minimum = trial.test.options.availability;
   CheckResult result;
   const auto begun = static_cast<double>(trial.traffic.operation_count);
-  const double fraction = begun == 0 ? 1 : static_cast<double>(sum_of(stats).ok) / begun;
+  const auto succeeded = std::ranges::count(trial.history, OpType::ok, &Op::type);
+  const double fraction = begun == 0 ? 1 : static_cast<double>(succeeded) / begun;
   result.metrics["ok-fraction"] = fraction;
   // Maelstrom compares a 32-bit float, so 9 of 10 is less than 0.9.
   if (!minimum || static_cast<double>(static_cast<float>(fraction)) >= *minimum) return result;
@@ -59,10 +57,10 @@ bool faults_explain(const Trial& trial, const Results& results) {
   return !faults.empty();
 }
 
-/// Adds the checks that Maelstrom does not have.
-void add_extra_checks(const Trial& trial, ChecksByName& checks) {
-  const Test& test = trial.test;
-  checks["malformed-replies"] = check_reply_format(trial.history);
+/// Runs the checks that need more than the history.
+ChecksByName check_nodes_and_messages(const Trial& trial) {
+  const TestOptions& options = trial.test.options;
+  ChecksByName checks = {{availability_check, check_availability(trial)}};
   CheckResult& late_replies = checks[late_replies_check];
   for (const auto& [node, time, reason] : trial.violations.silenced)
     late_replies.add_strict_only(finding_kind::silenced, about_node(node, reason));
@@ -84,15 +82,16 @@ void add_extra_checks(const Trial& trial, ChecksByName& checks) {
   // Only for partitions does the history record which links worked. Under targeted ones, a node may
   // legitimately wait for them to heal.
   const bool has_deadlines =
-      test.options.faults.empty() ||
-      (test.options.faults == FaultKinds{FaultKind::partition} && !test.options.targeted);
-  const auto& check_propagation = test.spec->checker.check_propagation;
-  if (test.options.strict && has_deadlines && check_propagation)
+      options.faults.empty() ||
+      (options.faults == FaultKinds{FaultKind::partition} && !options.targeted);
+  const auto& check_propagation = trial.test.spec->checker.check_propagation;
+  if (options.strict && has_deadlines && check_propagation)
     checks["propagation"] =
-        check_propagation(trial.history, {test.nodes, glomers::from_ms(test.options.latency_ms)});
+        check_propagation(trial.history, {trial.test.nodes, glomers::from_ms(options.latency_ms)});
+  return checks;
 }
 
-Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_maelstrom) {
+Strings notes_on_trial(const Trial& trial, const Results& results) {
   Strings all;
   if (results.passed()) {  // otherwise these are among the explanations
     for (const Silenced& each : trial.violations.silenced)
@@ -111,7 +110,7 @@ Strings notes_on_trial(const Trial& trial, const Results& results, bool passes_m
   if (trial.was_busy())
     all.push_back(fmt::format("the machine was busy: latencies may be up to {} ms too high",
                               std::lround(glomers::to_ms(trial.max_timer_delay))));
-  if (!results.passed() && passes_maelstrom)
+  if (!results.passed() && results.passes_maelstrom && !trial.test.tolerance)
     all.push_back(fmt::format("Maelstrom would call this test valid: it does not report {}",
                               join(results.anomalies(), ", ")));
   return all;
@@ -135,30 +134,16 @@ void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& n
 
 TrialResult check_trial(const Trial& trial) {
   const Test& test = trial.test;
-  const History& history = trial.history;
-  const Checker& checker = test.spec->checker;
-  std::optional<History> of_survivors;
-  // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
-  if (test.tolerance == glomers::CrashTolerance::survivors && checker.stores_data())
-    of_survivors = history_of_survivors(history);
-  const History& guaranteed_history = of_survivors ? *of_survivors : history;
-  CheckResult workload = check(checker, guaranteed_history, {test.options.consistency_models});
-  check_nodes_recover(history, trial.main_phase_duration + 5s, workload);
-
-  const StatsByOperation stats = operation_stats(checker, history);
-  ChecksByName checks = {{stats_check, check_some_succeed(history, stats)},
-                         {availability_check, check_availability(trial, stats)}};
-  bool passes_maelstrom = !test.tolerance && workload.verdict() == Verdict::valid;
-  for (const auto& [name, result] : checks) passes_maelstrom &= result.verdict() == Verdict::valid;
-  if (test.tolerance && trial.first_final && workload.count(finding_kind::lost) == 0)
-    checks["crash-tolerance"] =
-        check_crash_tolerance(checker, guaranteed_history, *trial.first_final);
-  add_extra_checks(trial, checks);
-
-  TrialResult result = {combine_checks(checker, history, std::move(workload), std::move(checks),
-                                       test.options.strict)};
+  const TrialFacts facts = {
+      .settled = trial.main_phase_duration + 5s,
+      .excuses_crashed_nodes = test.tolerance == glomers::CrashTolerance::survivors,
+      .checks_crash_tolerance = test.tolerance && trial.phase == Phase::final,
+      .checks = check_nodes_and_messages(trial)};
+  TrialResult result = {check_history(test.spec->checker, trial.history,
+                                      {test.options.consistency_models}, test.options.strict,
+                                      facts)};
   result.is_explained_by_faults = !result.passed() && faults_explain(trial, result);
-  result.notes = notes_on_trial(trial, result, passes_maelstrom);
+  result.notes = notes_on_trial(trial, result);
   return result;
 }
 
@@ -177,9 +162,8 @@ TrialResult result_of_error(const Test& test, const std::exception& error) {
 
 TrialResult::Status TrialResult::status() const {
   if (passed()) return Status::passed;
-  for (const Explanation& each : explanations)
-    if (each.source != causes_source && each.subject.symptom != Symptom::too_little_data)
-      return Status::failed;
+  for (const Explanation& each : explained_anomalies())
+    if (each.subject.symptom != Symptom::too_little_data) return Status::failed;
   return is_explained_by_faults && !anomalies().empty() ? Status::inconclusive : Status::failed;
 }
 

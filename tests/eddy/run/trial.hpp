@@ -50,7 +50,7 @@ struct Trial {
   /// Whether all nodes had the same state in the end. Set only in virtual time, for kafka and
   /// transactions.
   std::optional<bool> converged;
-  std::optional<std::int64_t> first_final;  ///< the index at which the final operations begin
+  Phase phase = Phase::main;  ///< the last one that began
 
   bool nodes_started = false;   ///< all nodes have replied to `init`
   bool was_explored = false;    ///< a TrialDriver ran it, so the history may lack some faults

@@ -10,6 +10,7 @@ namespace eddy {
 const Op& TrialContext::record(Op op) const {
   op.index = std::ssize(trial.history);
   op.time_ns = (loop.now() - trial.began).count();
+  op.phase = trial.phase;
   return trial.history.emplace_back(std::move(op));
 }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include "tests/eddy/check/explanations.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
@@ -38,7 +37,7 @@ SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
     seed.load_s = glomers::to_ms(trial.main_phase_duration) / 1000;
     seed.operation_count = trial.traffic.operation_count;
     seed.faults = count_effective_faults(trial);
-    for (const auto& [kind, note] : strict_only_notes(trial.result))
+    for (const auto& [kind, note] : trial.result.strict_only_notes())
       seed.strict_only[kind] = prefix + note;
   } else if (status == TrialResult::Status::inconclusive) {
     seed.inconclusive = {test.options.seed};

@@ -27,8 +27,10 @@ class CrashTest {
 
   History history() const {
     History history = script_.history();
-    for (Op& op : history)
+    for (Op& op : history) {
       if (op.process != nemesis_process) op.node = "n" + std::to_string(op.process);
+      if (op.index >= first_final_) op.phase = Phase::final;
+    }
     return history;
   }
 
@@ -36,7 +38,7 @@ class CrashTest {
   std::string as_survivors() const { return judge(history_of_survivors(history())); }
 
   std::string judge(const History& history) const {
-    return first_finding(check_crash_tolerance(find_checker(workload_), history, first_final_));
+    return first_finding(check_crash_tolerance(find_checker(workload_), history));
   }
 
  private:
