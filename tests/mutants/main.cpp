@@ -70,7 +70,7 @@ Hunt parse(const std::string& scenario) {
 std::string sweep(Hunt hunt) {
   for (hunt.test.seed = 1; hunt.test.seed <= hunt.seeds; ++hunt.test.seed) {
     const eddy::Trial trial = eddy::run_trial(
-        eddy::SeedTests{eddy::resolve(hunt.test), hunt.kind}.test_for_seed(hunt.test.seed));
+        eddy::SeedTests{eddy::resolve(hunt.test), hunt.kind}.test_for_seed(hunt.test.seed).options);
     const eddy::TrialResult& results = trial.result;
     std::set<std::string> anomalies = results.anomalies();
     if (trial.traffic.messages_per_operation() > hunt.max_messages) anomalies.insert("messages");

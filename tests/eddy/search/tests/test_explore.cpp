@@ -66,7 +66,7 @@ std::set<std::string> links_used(const std::string& schedule_text) {
         dest[0] == 'n')
       links.insert(src + " to " + dest);
   };
-  run_trial(test, hooks);
+  run_trial(test.options, hooks);
   return links;
 }
 
