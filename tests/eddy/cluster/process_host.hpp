@@ -31,6 +31,7 @@ class ProcessHost : public NodeHost {
   std::string note() const override { return note_; }
 
  protected:
+  Time now() const { return loop_.now(); }
   const std::filesystem::path& directory() const { return directory_.path(); }
   /// Starts the program in the node's directory, and returns its process id.
   virtual pid_t start_process(const Strings& command, Streams streams);

@@ -1,10 +1,15 @@
-// Starts a node's process, and patches it to see virtual time and the same memory in each run.
+// Launcher, and the checks of whether this system lets it work.
 
+#include <linux/filter.h>
 #include <linux/sched.h>
+#include <linux/seccomp.h>
 #include <sys/auxv.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/personality.h>
-#include <sys/shm.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 
 #include <cstdlib>
@@ -199,6 +204,75 @@ pid_t fork_with_id(pid_t id) {
   return pid < 0 ? fork() : pid;
 }
 
+const Syscalls other_stopping_calls = {
+    // clocks, random numbers, and the number of processors
+    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
+    SYS_sched_getaffinity,
+    // waits and timers
+    SYS_nanosleep, SYS_clock_nanosleep, SYS_futex, SYS_rt_sigtimedwait, SYS_sched_yield, SYS_getpid,
+    clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer, SYS_alarm,
+    SYS_timer_settime,
+    // may block, or wake another thread
+    SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group};
+
+/// Makes the calling thread, which must already be traced, stop at the system calls that
+/// SyscallEmulator handles. Some calls stop it only if `has_disk`.
+void install_syscall_filter(bool has_disk) {
+  std::vector<sock_filter> filter;
+  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
+    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
+                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
+  };
+  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
+  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
+  const auto end_if_call = [&](std::uint64_t number, std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
+    end(action);
+  };
+  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
+                                   std::uint32_t action) {
+    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
+    load(offsetof(seccomp_data, args) + 8 * index);
+    add(BPF_JMP | test | BPF_K, value, 0, 1);
+    end(action);
+    load(offsetof(seccomp_data, nr));
+  };
+  load(offsetof(seccomp_data, nr));
+  // A non-blocking poll does not need to stop the thread.
+  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
+    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
+  for (const Syscalls& calls : {other_stopping_calls, polling_calls, receiving_calls, sending_calls,
+                                signalling_calls, file_changing_calls})
+    for (const auto call : calls) end_if_call(call, SECCOMP_RET_TRACE);
+  // These may make standard input another file, or change whether reading it waits.
+  end_if_argument(SYS_close, 0, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_dup2, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_dup3, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETFL, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_ioctl, 1, BPF_JEQ, FIONBIO, SECCOMP_RET_TRACE);
+  // These wait for a lock, or limit later waits.
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETLKW, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_RCVTIMEO, SECCOMP_RET_TRACE);
+  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_SNDTIMEO, SECCOMP_RET_TRACE);
+  for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
+    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
+  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
+  if (has_disk) {
+    for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
+    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
+  }
+  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
+  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
+  end(SECCOMP_RET_ALLOW);
+  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
+      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
+    throw_errno("seccomp");
+}
+
 }  // namespace
 
 std::string why_not_traced(const std::string& bin) {
@@ -230,19 +304,28 @@ std::string why_not_repeatable() {
          "addresses and random numbers, because it refuses namespaces, mounts or personality(2)";
 }
 
-pid_t TracedNode::fork_process(int index, const Strings& command, Streams streams, Pipe attached) {
-  const Time delay = random.between(Time(0), max_start_delay);
-  const Time step = pid_ > 0 ? random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
+Launcher::Launcher() : page_id_(shmget(IPC_PRIVATE, sizeof(ClockPage), IPC_CREAT | 0700)) {
+  void* const memory = shmat(page_id_, nullptr, 0);
+  if (memory == reinterpret_cast<void*>(-1)) throw_errno("shmat");
+  shmctl(page_id_, IPC_RMID, nullptr);  // it is freed after the last detach
+  page_ = static_cast<ClockPage*>(memory);
+}
+
+pid_t Launcher::fork_process(TracedNode& node, int index, const Strings& command, Streams streams,
+                             Pipe attached) {
+  const Time delay = node.random.between(Time(0), max_start_delay);
+  const Time step =
+      pid_ > 0 ? node.random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
   *page_ = {page_->monotonic_ns, (first_wall_clock - boot_time + step).count(), 0};
   std::memcpy(reinterpret_cast<char*>(page_) + code_offset, __start_eddy_clock,
               static_cast<std::size_t>(__stop_eddy_clock - __start_eddy_clock));
   exit_status_ = 0;
   has_program_ = false;
   if (has_in_first_bytes(command[0], 1 << 20, "_ZNSt13random_device"))  // an imported symbol
-    add_note(NoteKind::nondeterminism,
-             "uses std::random_device, which reads the hardware generator unless given "
-             "\"/dev/urandom\"");
-  random_pipe.fill(random);
+    node.add_note(NoteKind::nondeterminism,
+                  "uses std::random_device, which reads the hardware generator unless given "
+                  "\"/dev/urandom\"");
+  node.random_pipe.fill(node.random);
   pid_t child = fork_into_namespaces();
   if (child < 0) child = fork();
   if (child < 0) throw_errno("fork");
@@ -251,22 +334,22 @@ pid_t TracedNode::fork_process(int index, const Strings& command, Streams stream
   close(attached.write_end);
   char byte = 0;
   if (read(attached.read_end, &byte, 1) != 1) _exit(1);
-  if (getpid() == 1) mount_private_files(random_pipe);  // or see why_not_repeatable()
-  if (chdir(working_directory.c_str()) != 0) _exit(1);
+  if (getpid() == 1) mount_private_files(node.random_pipe);  // or see why_not_repeatable()
+  if (chdir(node.working_directory.c_str()) != 0) _exit(1);
   if (getpid() == 1 && fork_with_id(index + 2) != 0) {
     // The first process of a namespace is special to the kernel, so it only starts the node.
     syscall(SYS_close_range, 0, ~0U, 0);
     while (wait(nullptr) > 0) continue;
     _exit(0);
   }
-  clean_environment(command[0], working_directory);
+  clean_environment(command[0], node.working_directory);
   personality(ADDR_NO_RANDOMIZE);
-  install_syscall_filter(has_disk());
+  install_syscall_filter(node.has_disk());
   std::this_thread::sleep_for(delay);
   execute(command, streams);
 }
 
-void TracedNode::on_exec(pid_t tid) {
+void Launcher::on_exec(pid_t tid, Random& random) {
   has_program_ = true;
   ptrace(PTRACE_SYSCALL, tid, 0, 0);  // to the end of execve()
   wait_for_child(tid, __WALL);

@@ -1,51 +1,15 @@
 #include "tests/eddy/cluster/traced/syscalls.hpp"
 
 #include <limits.h>
-#include <linux/filter.h>
 #include <linux/futex.h>
-#include <linux/seccomp.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 
-#include <sstream>
-
 namespace eddy {
 namespace {
-
-namespace fs = std::filesystem;
-
-const Syscalls signalling_calls = {SYS_kill,   SYS_rt_sigqueueinfo,
-                                   SYS_tkill,  SYS_rt_tgsigqueueinfo,
-                                   SYS_tgkill, SYS_pidfd_send_signal};
-// These wait for a socket, which may have a timeout.
-const Syscalls sending_calls = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_connect};
-const Syscalls receiving_calls = {SYS_read,    SYS_readv,  SYS_recvfrom,
-                                  SYS_recvmsg, SYS_accept, SYS_accept4};
-// These wait for files, and return 0 after their timeout.
-const Syscalls polling_calls = {SYS_poll,       SYS_ppoll,       SYS_select,      SYS_pselect6,
-                                SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2};
-// With write(), writev() and shared mappings, these are all the ways to change an open file.
-const Syscalls file_changing_calls = {SYS_pwrite64,  SYS_pwritev,        SYS_pwritev2,
-                                      SYS_ftruncate, SYS_fallocate,      SYS_sendfile,
-                                      SYS_splice,    SYS_copy_file_range};
-const Syscalls truncating_calls = {SYS_truncate, SYS_creat, SYS_openat2};
-// Written data is durable when these calls return.
-const Syscalls syncing_calls = {SYS_fsync, SYS_fdatasync, SYS_msync, SYS_sync, SYS_syncfs};
-const Syscalls other_stopping_calls = {
-    // clocks, random numbers, and the number of processors
-    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
-    SYS_sched_getaffinity,
-    // waits and timers
-    SYS_nanosleep, SYS_clock_nanosleep, SYS_futex, SYS_rt_sigtimedwait, SYS_sched_yield, SYS_getpid,
-    clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer, SYS_alarm,
-    SYS_timer_settime,
-    // may block, or wake another thread
-    SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group};
 
 // Kernel-internal results of a call that a signal has interrupted (linux/errno.h).
 constexpr std::int64_t first_restart_code = -516;      // ERESTART_RESTARTBLOCK
@@ -168,139 +132,7 @@ bool set_timer_file(SyscallEmulator::AlarmId id, Time time) {
   return is_timer;
 }
 
-/// Returns the descriptor of the file that a call may change, if any.
-std::optional<std::uint64_t> changed_fd(const TracedThread& thread) {
-  const std::uint64_t call = thread.call();
-  if (call == SYS_mmap) return thread.arg(4);
-  if (call == SYS_splice || call == SYS_copy_file_range) return thread.arg(2);
-  if (call == SYS_write || call == SYS_writev || contains(file_changing_calls, call))
-    return thread.arg(0);
-  return std::nullopt;
-}
-
-/// Called when a call returns that may have changed a file in the node's directory.
-void record_change(const TracedThread& thread, Disk& disk) {
-  const std::uint64_t call = thread.call();
-  const std::uint64_t fd = changed_fd(thread).value_or(0);
-  const std::string file = fd_path(thread.tid, fd);
-  if (call == SYS_ftruncate) return disk.record_truncation();
-  if (call == SYS_mmap) return disk.record_write(file);
-
-  const ProcFile info(thread.tid, "fdinfo/" + std::to_string(fd));
-  auto end = static_cast<off_t>(info.number("pos", 10));
-  std::uint64_t flags = info.number("flags", 8);
-  if (call == SYS_pwritev2 && thread.arg(5) & (RWF_DSYNC | RWF_SYNC)) flags |= O_DSYNC;
-  if (call == SYS_pwritev2 && thread.arg(5) & RWF_APPEND) flags |= O_APPEND;
-  const bool has_offset = call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2;
-  const auto count = static_cast<off_t>(get_registers(thread.tid).result());
-  if (const auto offset = static_cast<off_t>(thread.arg(3)); has_offset && offset >= 0)
-    end = offset + count;
-  if (flags & O_APPEND) end = static_cast<off_t>(fs::file_size(file));
-  std::optional<Disk::Range> range;
-  if (has_offset || call == SYS_write || call == SYS_writev) range = {end - count, end};
-  if (count < 0) return;
-  disk.record_write(file, range);
-  if (flags & O_DSYNC) disk.sync(file, range);
-}
-
-/// msync() with MS_SYNC: syncs the parts of files that have shared mappings at these addresses.
-void sync_mappings(const TracedThread& thread, Disk& disk, off_t address, off_t size) {
-  const off_t page_bytes = getpagesize();
-  const off_t address_end = address + (size + page_bytes - 1) / page_bytes * page_bytes;
-  std::ifstream maps(proc_path(thread.tid, "maps"));
-  for (std::string line; std::getline(maps, line);) {
-    off_t begin = 0, end = 0, offset = 0;
-    char dash = 0;
-    std::string permissions;
-    std::istringstream(line) >> std::hex >> begin >> dash >> end >> permissions >> offset;
-    if (!permissions.ends_with('s') || end <= address || begin >= address_end) continue;
-    const std::string file = line.substr(std::min(line.find('/'), line.size()));
-    if (!file.ends_with(" (deleted)"))
-      disk.sync(file, Disk::Range{offset + std::max(address, begin) - begin,
-                                  offset + std::min(address_end, end) - begin});
-    else if (file.starts_with(thread.node.working_directory))  // it may have another name
-      disk.sync_all();
-  }
-}
-
-/// Called when the thread's system call returns.
-void update_disk(const TracedThread& thread, bool changes_file) {
-  const std::uint64_t call = thread.call();
-  const std::uint64_t target = thread.arg(0);  // a descriptor or an address
-  thread.node.use_disk([&](Disk& disk) {
-    if (changes_file) record_change(thread, disk);
-    if (call == SYS_fsync || call == SYS_fdatasync) {
-      disk.sync(fd_path(thread.tid, target));
-      if (fs::is_directory(fd_path(thread.tid, target))) thread.node.on_directory_synced();
-    } else if (call == SYS_sync || call == SYS_syncfs) {
-      disk.sync_all();
-      thread.node.on_directory_synced();
-    }
-    if (call == SYS_msync && thread.arg(2) & MS_SYNC &&
-        target % getpagesize() == 0)  // otherwise EINVAL
-      sync_mappings(thread, disk, static_cast<off_t>(target), static_cast<off_t>(thread.arg(1)));
-    if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call))
-      disk.record_truncation();
-  });
-}
-
 }  // namespace
-
-void install_syscall_filter(bool has_disk) {
-  std::vector<sock_filter> filter;
-  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
-    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
-                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
-  };
-  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
-  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
-  const auto end_if_call = [&](std::uint64_t number, std::uint32_t action) {
-    add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
-    end(action);
-  };
-  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
-                                   std::uint32_t action) {
-    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
-    load(offsetof(seccomp_data, args) + 8 * index);
-    add(BPF_JMP | test | BPF_K, value, 0, 1);
-    end(action);
-    load(offsetof(seccomp_data, nr));
-  };
-  load(offsetof(seccomp_data, nr));
-  // A non-blocking poll does not need to stop the thread.
-  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
-    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
-  for (const Syscalls& calls : {other_stopping_calls, polling_calls, receiving_calls, sending_calls,
-                                signalling_calls, file_changing_calls})
-    for (const auto call : calls) end_if_call(call, SECCOMP_RET_TRACE);
-  // These may make standard input another file, or change whether reading it waits.
-  end_if_argument(SYS_close, 0, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_dup2, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_dup3, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETFL, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_ioctl, 1, BPF_JEQ, FIONBIO, SECCOMP_RET_TRACE);
-  // These wait for a lock, or limit later waits.
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETLKW, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_RCVTIMEO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_SNDTIMEO, SECCOMP_RET_TRACE);
-  for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
-    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
-  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
-  if (has_disk) {
-    for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
-    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
-    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
-    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
-  }
-  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
-  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
-  end(SECCOMP_RET_ALLOW);
-  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
-    throw_errno("seccomp");
-}
 
 void SyscallEmulator::begin_call(TracedThread& thread) {
   TracedNode& node = thread.node;
@@ -314,12 +146,12 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
   switch (thread.call()) {
     case SYS_sched_yield:
     case clock_call:
-      thread.count_as_spin();
+      thread.pacing.count_as_spin();
       return thread.complete_call(0);
     case SYS_exit_group:  // see Tracer::run_to_exit()
       return;
-    case SYS_getpid:              // Ruby makes no other call while it busy-waits for a mutex
-      thread.count_as_spin(250);  // others call it as they work
+    case SYS_getpid:                     // Ruby makes no other call while it busy-waits for a mutex
+      thread.pacing.count_as_spin(250);  // others call it as they work
       return thread.make_ready();
     case SYS_fcntl:
       if (thread.arg(1) == F_SETLKW || thread.arg(1) == F_OFD_SETLKW) break;
@@ -347,7 +179,7 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
     case SYS_write:
     case SYS_writev:
       if (thread.arg(0) > STDERR_FILENO) break;
-      node.record_print();
+      thread.pacing.count_print();
       if (thread.call() == SYS_writev || thread.arg(2) > PIPE_BUF) break;
       return thread.make_ready();  // a short print needs no second stop when it returns
     case SYS_timer_settime:
@@ -364,8 +196,7 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
     case SYS_nanosleep:
     case SYS_clock_nanosleep: {
       const Time end = sleep_deadline(thread, now);
-      thread.park(add_jitter(node, end));
-      return thread.stretch_short_sleep(now, end);
+      return thread.park(thread.pacing.stretch_sleep(now, end, add_jitter(node, end)));
     }
     case SYS_futex: {
       const Time end = futex_deadline(thread, now);
@@ -384,12 +215,13 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
 bool SyscallEmulator::begin_file_call(TracedThread& thread) {
   TracedNode& node = thread.node;
   const std::uint64_t call = thread.call();
-  const std::optional<std::uint64_t> changed = changed_fd(thread);
+  const std::optional<std::uint64_t> changed = thread.changed_fd();
   if (!changed && call != SYS_read) return false;
   const std::uint64_t fd = changed.value_or(thread.arg(0));
   const bool may_be_file = fd > STDERR_FILENO || (changed && node.has_disk());
   std::error_code closed;
-  const bool is_file = may_be_file && fs::is_regular_file(fd_path(thread.tid, fd), closed);
+  const bool is_file =
+      may_be_file && std::filesystem::is_regular_file(fd_path(thread.tid, fd), closed);
   const std::string file = is_file ? file_of(thread.tid, fd) : "";
   const bool is_inside = file.starts_with(node.working_directory);
   if (is_inside && changed && node.has_disk()) {
@@ -411,7 +243,8 @@ bool SyscallEmulator::begin_file_call(TracedThread& thread) {
                       "other nodes and seeds see the same file");
   // These calls are free, because their number depends on the machine (/proc/self/mountinfo) and on
   // earlier runs (Python's __pycache__).
-  thread.run_free_call();
+  const Time delay = thread.pacing.count_free_call();
+  delay == Time(0) ? thread.keep_running() : thread.make_ready(delay);
   return true;
 }
 
@@ -428,7 +261,7 @@ void SyscallEmulator::pass_to_kernel(TracedThread& thread, Time now) {
       timeout = CallTimeout{now + limit->second, 0, thread.arg(0)};  // no argument changes
   }
   if (timeout && timeout->end <= now) {
-    thread.count_as_spin();
+    thread.pacing.count_as_spin();
   } else if (timeout && (timeout->end < Time::max() || thread.call() != SYS_futex)) {
     // This includes infinite waits: even ignored signals interrupt a traced thread, and
     // end_call() must then restart the call.
@@ -462,7 +295,7 @@ void SyscallEmulator::end_call(TracedThread& thread) {
   }
   if (thread.call() == SYS_timerfd_create)  // the descriptor may be reused
     alarms_.erase({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
-  update_disk(thread, call.changes_file);
+  thread.node.update_disk(thread, call.changes_file);
   call = {.restart_deadline = call.restart_deadline};
   if (contains(signalling_calls, thread.call())) {
     thread.node.mark_killed_threads();
@@ -476,7 +309,7 @@ void SyscallEmulator::time_out(TracedThread& thread) {
     kernel_calls_[thread.tid].has_timed_out = true;
     return;
   }
-  update_disk(thread, /*changes_file=*/false);  // a sync takes effect when it returns
+  thread.node.update_disk(thread, /*changes_file=*/false);  // a sync takes effect when it returns
   remove_waiter(&thread);
   thread.complete_call(thread.call() == SYS_futex ? -ETIMEDOUT : 0);
 }

@@ -4,9 +4,17 @@
 
 namespace eddy {
 
-/// Makes the calling thread, which must already be traced, stop at the system calls that
-/// SyscallEmulator handles. Some calls stop it only if `has_disk`.
-void install_syscall_filter(bool has_disk);
+inline const Syscalls signalling_calls = {SYS_kill,   SYS_rt_sigqueueinfo,
+                                          SYS_tkill,  SYS_rt_tgsigqueueinfo,
+                                          SYS_tgkill, SYS_pidfd_send_signal};
+// These wait for a socket, which may have a timeout.
+inline const Syscalls sending_calls = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_connect};
+inline const Syscalls receiving_calls = {SYS_read,    SYS_readv,  SYS_recvfrom,
+                                         SYS_recvmsg, SYS_accept, SYS_accept4};
+// These wait for files, and return 0 after their timeout.
+inline const Syscalls polling_calls = {SYS_poll,        SYS_ppoll,      SYS_select,
+                                       SYS_pselect6,    SYS_epoll_wait, SYS_epoll_pwait,
+                                       SYS_epoll_pwait2};
 
 /// Handles the system calls that involve time, waiting, randomness or files. It answers a call
 /// itself, parks the thread, or passes the call to the kernel without its timeout.

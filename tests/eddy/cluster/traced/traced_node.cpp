@@ -2,8 +2,10 @@
 
 #include <limits.h>
 #include <sched.h>
-#include <sys/shm.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+
+#include <sstream>
 
 namespace eddy {
 namespace {
@@ -20,25 +22,55 @@ constexpr Time max_unnoticed_wake = 1ms;
 constexpr std::uint64_t writes_per_preemption = 500;
 constexpr Time max_preemption = 20ms;
 
-/// A node that has printed this often without ever being idle would keep eddy busy for hours. From
-/// then on, each print takes a little longer than the one before.
-constexpr int max_fast_prints = 50'000;
-constexpr Time print_backoff{10};
-
-/// After this many calls that took no time, a thread may be polling a file, and others may run.
-constexpr int max_free_calls = 10'000;
-
-/// The first pause of a thread that busy-waits.
-constexpr Time min_backoff = 100us;
-
-/// The bounds of a stretched sleep.
-constexpr Time min_idle_sleep = 1ms;
-constexpr Time max_idle_sleep = 10ms;
-
 std::string read_proc_file(int fd) {
   char text[512] = {};
   const ssize_t size = pread(fd, text, sizeof text, 0);
   return {text, size > 0 ? static_cast<std::size_t>(size) : 0};
+}
+
+/// Called when a call returns that may have changed a file in the node's directory.
+void record_change(const TracedThread& thread, Disk& disk) {
+  const std::uint64_t call = thread.call();
+  const std::uint64_t fd = thread.changed_fd().value_or(0);
+  const std::string file = fd_path(thread.tid, fd);
+  if (call == SYS_ftruncate) return disk.record_truncation();
+  if (call == SYS_mmap) return disk.record_write(file);
+
+  const ProcFile info(thread.tid, "fdinfo/" + std::to_string(fd));
+  auto end = static_cast<off_t>(info.number("pos", 10));
+  std::uint64_t flags = info.number("flags", 8);
+  if (call == SYS_pwritev2 && thread.arg(5) & (RWF_DSYNC | RWF_SYNC)) flags |= O_DSYNC;
+  if (call == SYS_pwritev2 && thread.arg(5) & RWF_APPEND) flags |= O_APPEND;
+  const bool has_offset = call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2;
+  const auto count = static_cast<off_t>(get_registers(thread.tid).result());
+  if (const auto offset = static_cast<off_t>(thread.arg(3)); has_offset && offset >= 0)
+    end = offset + count;
+  if (flags & O_APPEND) end = static_cast<off_t>(std::filesystem::file_size(file));
+  std::optional<Disk::Range> range;
+  if (has_offset || call == SYS_write || call == SYS_writev) range = {end - count, end};
+  if (count < 0) return;
+  disk.record_write(file, range);
+  if (flags & O_DSYNC) disk.sync(file, range);
+}
+
+/// msync() with MS_SYNC: syncs the parts of files that have shared mappings at these addresses.
+void sync_mappings(const TracedThread& thread, Disk& disk, off_t address, off_t size) {
+  const off_t page_bytes = getpagesize();
+  const off_t address_end = address + (size + page_bytes - 1) / page_bytes * page_bytes;
+  std::ifstream maps(proc_path(thread.tid, "maps"));
+  for (std::string line; std::getline(maps, line);) {
+    off_t begin = 0, end = 0, offset = 0;
+    char dash = 0;
+    std::string permissions;
+    std::istringstream(line) >> std::hex >> begin >> dash >> end >> permissions >> offset;
+    if (!permissions.ends_with('s') || end <= address || begin >= address_end) continue;
+    const std::string file = line.substr(std::min(line.find('/'), line.size()));
+    if (!file.ends_with(" (deleted)"))
+      disk.sync(file, Disk::Range{offset + std::max(address, begin) - begin,
+                                  offset + std::min(address_end, end) - begin});
+    else if (file.starts_with(thread.node.working_directory))  // it may have another name
+      disk.sync_all();
+  }
 }
 
 }  // namespace
@@ -62,18 +94,8 @@ TracedNode::TracedNode(PollLoop& loop, const Strings& command, const std::string
                        bool power_fails)
     : ProcessHost(loop, command, id, log, std::move(on_message)),
       random(seed),
-      working_directory(directory() / ""),
-      event_loop_(loop),
-      page_id_(shmget(IPC_PRIVATE, sizeof(ClockPage), IPC_CREAT | 0700)) {
-  void* const memory = shmat(page_id_, nullptr, 0);
-  if (memory == reinterpret_cast<void*>(-1)) throw_errno("shmat");
-  shmctl(page_id_, IPC_RMID, nullptr);  // it is freed after the last detach
-  page_ = static_cast<ClockPage*>(memory);
+      working_directory(directory() / "") {
   if (power_fails) disk_ = std::make_unique<Disk>(directory());
-}
-
-TracedNode::~TracedNode() {
-  shmdt(page_);
 }
 
 Strings TracedNode::lose_unsynced() {
@@ -94,19 +116,10 @@ std::string TracedNode::note() const {
   return ProcessHost::note();
 }
 
-void TracedNode::on_exit(pid_t tid, int status) {
-  if (tid == pid_) exit_status_ = status;
-  wake_soon();
-  mark_killed_threads();
-}
-
-void TracedNode::on_input_replaced(pid_t process) {
-  if (has_program_) other_inputs_.insert(process);
-}
-
-void TracedNode::add_thread(std::unique_ptr<TracedThread> thread) {
-  if (!has_program_) pid_ = thread->pid;
-  threads_.push_back(std::move(thread));
+TracedThread& TracedNode::add_thread(pid_t tid, pid_t pid, std::vector<TracedThread*>& running) {
+  launcher.on_new_thread(pid);
+  const Pacing pacing(launcher.clock_page(), prints_);
+  return *threads_.emplace_back(std::make_unique<TracedThread>(*this, tid, pid, pacing, running));
 }
 
 void TracedNode::remove_thread(const TracedThread& thread) {
@@ -121,14 +134,9 @@ void TracedNode::mark_killed_threads() {
 }
 
 Time TracedNode::advance_clock() {
-  const Time now = std::max(Time(page_->monotonic_ns), clock_.to_local(event_loop_.now()));
-  page_->monotonic_ns = now.count();
-  return now;
-}
-
-Time TracedNode::clock_offset(std::uint64_t id) const {
-  const bool is_wall = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
-  return Time(is_wall ? page_->wall_offset_ns : 0);
+  ClockPage& page = launcher.clock_page();
+  page.monotonic_ns = std::max(Time(page.monotonic_ns), clock_.to_local(now())).count();
+  return Time(page.monotonic_ns);
 }
 
 std::pair<Time, TracedThread*> TracedNode::next_event() const {
@@ -140,12 +148,24 @@ std::pair<Time, TracedThread*> TracedNode::next_event() const {
   return {std::min(resumes, check), resumes < check ? first : nullptr};
 }
 
+void TracedNode::prepare_to_resume(const TracedThread& resuming, Until until) {
+  if (until != Until::next_stop) {
+    wake_soon();
+  } else if (!resuming.pacing.was_preempted()) {  // otherwise it is not in a call
+    if (resuming.call() == SYS_write)
+      next_read_ = std::min(next_read_, now() + random.between(Time(0), max_wake_delay));
+    next_wake_ = std::min(next_wake_, now() + max_unnoticed_wake);
+  }
+  for (const auto& thread : threads_) thread->end_short_sleep();
+  advance_clock();
+}
+
 void TracedNode::wake_soon() {
   // A read that has been woken must return now, or it might also return the next write.
   for (const auto& thread : threads_)
     if (thread->state() == ThreadState::blocked && thread->stops_after_call())
       while (thread->is_executing()) sched_yield();
-  next_wake_ = std::min(next_wake_, event_loop_.now() + random.between(Time(0), max_wake_delay));
+  next_wake_ = std::min(next_wake_, now() + random.between(Time(0), max_wake_delay));
 }
 
 void TracedNode::before_wake_check() {
@@ -155,6 +175,26 @@ void TracedNode::before_wake_check() {
            (thread->state() == ThreadState::blocked && thread->is_printing());
   };
   if (std::ranges::none_of(threads_, is_busy)) prints_ = 0;
+}
+
+void TracedNode::update_disk(const TracedThread& thread, bool changes_file) {
+  const std::uint64_t call = thread.call();
+  const std::uint64_t target = thread.arg(0);  // a descriptor or an address
+  use_disk([&](Disk& disk) {
+    if (changes_file) record_change(thread, disk);
+    if (call == SYS_fsync || call == SYS_fdatasync) {
+      disk.sync(fd_path(thread.tid, target));
+      if (std::filesystem::is_directory(fd_path(thread.tid, target))) has_synced_directory_ = true;
+    } else if (call == SYS_sync || call == SYS_syncfs) {
+      disk.sync_all();
+      has_synced_directory_ = true;
+    }
+    if (call == SYS_msync && thread.arg(2) & MS_SYNC &&
+        target % getpagesize() == 0)  // otherwise EINVAL
+      sync_mappings(thread, disk, static_cast<off_t>(target), static_cast<off_t>(thread.arg(1)));
+    if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call))
+      disk.record_truncation();
+  });
 }
 
 void TracedNode::use_disk(const std::function<void(Disk&)>& use) {
@@ -172,15 +212,16 @@ void TracedNode::write_input() {
   ProcessHost::write_input();
   wake_soon();
   for (const auto& thread : threads_) thread->end_short_sleep();
-  for (const auto& thread : threads_) thread->on_input();
+  for (const auto& thread : threads_)
+    if (thread->pacing.on_input(thread->state() == ThreadState::ready)) thread->make_ready();
   for (const auto& thread : threads_)
     if (thread->state() == ThreadState::parked && thread->call() == SYS_read)
       return thread->make_ready();
 }
 
-TracedThread::TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid,
+TracedThread::TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid, Pacing its_pacing,
                            std::vector<TracedThread*>& running)
-    : node(its_node), tid(its_tid), pid(its_pid), running_(running) {
+    : node(its_node), tid(its_tid), pid(its_pid), pacing(its_pacing), running_(running) {
   // Open these right away: descriptor numbers decide which node's output is read first.
   const std::string directory = proc_path(pid, "task/" + std::to_string(tid));
   stat_fd_ = open((directory + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
@@ -219,36 +260,20 @@ bool TracedThread::is_asleep() const {
 
 void TracedThread::make_ready(Time delay) {
   set_state(ThreadState::ready);
-  free_calls_ = 0;
   deadline_ = node.advance_clock() + delay + node.random.between(Time(0), max_step_delay) +
-              spin_count_ * Time(ClockPage::clock_read_ns);
+              pacing.on_ready();
   if (call_ == SYS_write && node.random.below(writes_per_preemption) == 0)
     deadline_ += node.random.between(Time(0), max_preemption);
-  if (node.prints_ <= max_fast_prints || !is_printing()) return;
-  deadline_ += (node.prints_ - max_fast_prints) * print_backoff;
+  if (!is_printing() || pacing.print_delay() == Time(0)) return;
+  deadline_ += pacing.print_delay();
   node.add_note(
       NoteKind::slowed_down,
       "printed continuously, so eddy slowed it down; leave out --simulate for full speed");
 }
 
-void TracedThread::park(Time deadline) {
-  deadline_ = deadline;
-  set_state(ThreadState::parked);
-}
-
 void TracedThread::resume(Until until) {
-  const Time now = node.event_loop_.now();
-  if (until != Until::next_stop) {
-    node.wake_soon();
-  } else if (!was_preempted_) {  // otherwise it is not in a call
-    if (call_ == SYS_write)
-      node.next_read_ =
-          std::min(node.next_read_, now + node.random.between(Time(0), max_wake_delay));
-    node.next_wake_ = std::min(node.next_wake_, now + max_unnoticed_wake);
-  }
-  for (const auto& thread : node.threads()) thread->end_short_sleep();
-  node.advance_clock();
-  node.page_->spin_count = spin_count_;
+  node.prepare_to_resume(*this, until);
+  pacing.on_resume();
   set_state(ThreadState::running);
   keep_running(until);
 }
@@ -260,10 +285,16 @@ void TracedThread::keep_running(Until until) {
 }
 
 void TracedThread::enter_syscall() {
-  if (call_ != SYS_nanosleep) idle_sleep_ = Time(0);
+  pacing.on_call(/*follows_sleep=*/call_ == SYS_nanosleep);
   registers_ = get_registers(tid);
   call_ = registers_.call();
-  spins_before_call_ = std::exchange(spin_count_, 0);
+}
+
+std::optional<std::uint64_t> TracedThread::changed_fd() const {
+  if (call_ == SYS_mmap) return arg(4);
+  if (call_ == SYS_splice || call_ == SYS_copy_file_range) return arg(2);
+  if (is_printing() || contains(file_changing_calls, call_)) return arg(0);
+  return std::nullopt;
 }
 
 void TracedThread::replace_timeout(int index, std::uint64_t infinite, Time deadline) {
@@ -273,65 +304,15 @@ void TracedThread::replace_timeout(int index, std::uint64_t infinite, Time deadl
   set_registers(tid, changed);
 }
 
-void TracedThread::set_result(std::int64_t result) {
-  registers_.result() = static_cast<std::uint64_t>(result);
-  set_registers(tid, registers_);
-}
-
 void TracedThread::complete_call(std::int64_t result) {
   registers_.skip_call(tid);
   set_result(result);
   make_ready();
 }
 
-void TracedThread::run_free_call() {
-  node.page_->spin_count = 0;
-  ++free_calls_;
-  return free_calls_ < max_free_calls ? keep_running() : make_ready(max_free_calls * 1us);
-}
-
-void TracedThread::stretch_short_sleep(Time now, Time end) {
-  if (end >= now + min_idle_sleep) return;
-  if (end >= now + timer_slack) idle_sleep_ = Time(0);
-  idle_sleep_ = std::clamp(4 * idle_sleep_, min_idle_sleep, max_idle_sleep);
-  short_sleep_ = deadline_;
-  deadline_ = now + idle_sleep_;
-}
-
 void TracedThread::end_short_sleep() {
-  if (short_sleep_ == Time::max()) return;
-  deadline_ = std::max(short_sleep_, node.advance_clock());
-  short_sleep_ = Time::max();
-  idle_sleep_ = Time(0);
-}
-
-void TracedThread::count_as_spin(std::int64_t limit) {
-  spin_count_ = std::min(spins_before_call_ + 1, limit);
-}
-
-bool TracedThread::count_clock_reads() {
-  const std::int64_t before = std::exchange(spin_count_, node.page_->spin_count);
-  return spin_count_ != before;
-}
-
-void TracedThread::preempt(Time max_pause) {
-  node.add_note(NoteKind::nondeterminism,
-                "busy-waited, or computed for long, until eddy preempted it");
-  was_preempted_ = true;
-  backoff_ = std::min(std::max(4 * backoff_, min_backoff), max_pause);
-  make_ready(backoff_);
-}
-
-void TracedThread::on_progress(bool enters_syscall) {
-  if (was_preempted_ && enters_syscall) backoff_ = Time(0);
-  was_preempted_ = false;
-}
-
-void TracedThread::on_input() {
-  backoff_ = Time(0);
-  if (state_ != ThreadState::ready || (spin_count_ == 0 && !was_preempted_)) return;
-  spin_count_ = 0;
-  make_ready();
+  const Time original = pacing.end_stretch();
+  if (original != Time::max()) deadline_ = std::max(original, node.advance_clock());
 }
 
 }  // namespace eddy

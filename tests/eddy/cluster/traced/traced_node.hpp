@@ -2,33 +2,30 @@
 
 // The threads of a traced node, and the virtual times at which they run.
 
+#include <sys/shm.h>
+
 #include <set>
 
 #include "tests/eddy/cluster/process_host.hpp"
 #include "tests/eddy/cluster/traced/disk.hpp"
 #include "tests/eddy/cluster/traced/inspect.hpp"
+#include "tests/eddy/cluster/traced/pacing.hpp"
 
 namespace eddy {
 
+class TracedNode;
 class TracedThread;
 
 /// The virtual time at which a trial begins. Some programs treat time 0 as unset.
 constexpr Time boot_time = 1000s;
-/// Linux ends waits up to this much late (prctl(2), PR_SET_TIMERSLACK).
-constexpr Time timer_slack = 50us;
 
-/// Memory shared with the tracer, from which a node reads its clock without a system call.
-struct ClockPage {
-  std::int64_t monotonic_ns = 0;
-  std::int64_t wall_offset_ns = 0;  ///< wall clock minus monotonic clock
-  std::int64_t spin_count = 0;      ///< of the running thread; see TracedThread::count_as_spin()
-
-  /// After this many clock reads in a row, the clock's code calls the tracer (launch.cpp).
-  static constexpr std::int64_t reads_per_call = 100;
-  /// The first clock read takes this long, the second twice as long, and so on. A thread that
-  /// spins therefore makes progress, and one that times its own work never measures 0.
-  static constexpr std::int64_t clock_read_ns = 40;
-};
+// With write(), writev() and shared mappings, these are all the ways to change an open file.
+inline const Syscalls file_changing_calls = {SYS_pwrite64,  SYS_pwritev,        SYS_pwritev2,
+                                             SYS_ftruncate, SYS_fallocate,      SYS_sendfile,
+                                             SYS_splice,    SYS_copy_file_range};
+inline const Syscalls truncating_calls = {SYS_truncate, SYS_creat, SYS_openat2};
+// Written data is durable when these calls return.
+inline const Syscalls syncing_calls = {SYS_fsync, SYS_fdatasync, SYS_msync, SYS_sync, SYS_syncfs};
 
 /// A named pipe that replaces a node's /dev/random and /dev/urandom.
 struct RandomPipe {
@@ -43,8 +40,40 @@ struct RandomPipe {
   int fd;
 };
 
-/// TracedNode::note() returns the last note of the first of these kinds that has any.
+/// Starts a node's process, and patches it to see virtual time and the same memory in each run.
+class Launcher {
+ public:
+  Launcher();
+  ~Launcher() { shmdt(page_); }
+
+  /// Forks the process of the node with this index, and returns its id. Once the caller traces the
+  /// child, it must write a byte to `attached`. The child then runs `command`.
+  pid_t fork_process(TracedNode& node, int index, const Strings& command, Streams streams,
+                     Pipe attached);
+  /// Call when a thread has stopped in execve(), before the new program runs.
+  void on_exec(pid_t tid, Random& random);
+  void on_new_thread(pid_t process) { pid_ = has_program_ ? pid_ : process; }
+  void on_exit(pid_t tid, int status) { exit_status_ = tid == pid_ ? status : exit_status_; }
+
+  /// False while the node's process still runs eddy's code.
+  bool has_program() const { return has_program_; }
+  pid_t pid() const { return pid_; }
+  int exit_status() const { return exit_status_; }
+  ClockPage& clock_page() const { return *page_; }
+
+ private:
+  int page_id_;  ///< shared memory id of `page_`
+  ClockPage* page_;
+  pid_t pid_ = -1;  ///< the process that runs the program, or will
+  int exit_status_ = 0;
+  bool has_program_ = false;
+};
+
+/// In order of priority. A node keeps the latest note of each kind.
 enum class NoteKind { outside_file, nondeterminism, slowed_down };
+
+/// Where a thread stops: at the next call that the tracer handles, or when its current one returns.
+enum class Until { next_stop, end_of_syscall, end_of_vfork };
 
 /// A node's processes, with the clock, random numbers and files that they share. The tracer
 /// (tracer.cpp) decides when they run.
@@ -52,7 +81,6 @@ class TracedNode : public ProcessHost {
  public:
   TracedNode(PollLoop& loop, const Strings& command, const std::string& id,
              const NodeLog::Options& log, OnMessage on_message, Random seed, bool power_fails);
-  ~TracedNode() override;
 
   void kill() override {
     ProcessHost::kill();
@@ -60,7 +88,7 @@ class TracedNode : public ProcessHost {
   }
   void pause() override { is_paused_ = true; }
   void resume() override { is_paused_ = false; }
-  void set_clock_rate(double rate) override { clock_.set_rate(rate, event_loop_.now()); }
+  void set_clock_rate(double rate) override { clock_.set_rate(rate, now()); }
   void reseed(Random seed) override { random = seed; }
   Strings lose_unsynced() override;
   void deliver(const Message& message) override {
@@ -70,24 +98,15 @@ class TracedNode : public ProcessHost {
   std::string note() const override;
   void add_note(NoteKind kind, const std::string& text) { notes_[kind] = text; }
 
-  /// Forks the process of the node with this index, and returns its id. Once the caller traces the
-  /// child, it must write a byte to `attached`. The child then runs `command`; see launch.cpp.
-  pid_t fork_process(int index, const Strings& command, Streams streams, Pipe attached);
-  /// Call when a thread has stopped in execve(), before the new program runs.
-  void on_exec(pid_t tid);
-  /// Call when a thread has exited and has been removed.
-  void on_exit(pid_t tid, int status);
-  /// False while the node's process still runs eddy's code.
-  bool has_program() const { return has_program_; }
-  pid_t pid() const { return pid_; }
-  int exit_status() const { return exit_status_; }
   /// Call when the standard input of a process may no longer be eddy's pipe.
-  void on_input_replaced(pid_t process);
+  void on_input_replaced(pid_t process) {
+    if (launcher.has_program()) other_inputs_.insert(process);
+  }
   bool has_other_input(pid_t process) const { return other_inputs_.contains(process); }
 
   /// In the order of their creation.
   const std::vector<std::unique_ptr<TracedThread>>& threads() const { return threads_; }
-  void add_thread(std::unique_ptr<TracedThread> thread);
+  TracedThread& add_thread(pid_t tid, pid_t pid, std::vector<TracedThread*>& running);
   void remove_thread(const TracedThread& thread);
   /// Marks stopped threads that were killed with their process as running, to collect their exits.
   void mark_killed_threads();
@@ -95,31 +114,36 @@ class TracedNode : public ProcessHost {
   /// Advances the node's monotonic clock to the loop's time, and returns it.
   Time advance_clock();
   /// Returns how far the clock `id` is ahead of the monotonic clock.
-  Time clock_offset(std::uint64_t id) const;
+  Time clock_offset(std::uint64_t id) const {
+    const bool is_wall = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
+    return Time(is_wall ? launcher.clock_page().wall_offset_ns : 0);
+  }
   /// Converts a deadline on the node's clock to the loop's time. It is never due during a pause.
   Time due_time(Time local) const { return is_paused_ ? Time::max() : clock_.to_global(local); }
 
   /// Returns the next thread to resume, and when. Null means a check for woken threads and output.
   std::pair<Time, TracedThread*> next_event() const;
+  /// Updates the clock, and plans the checks for what the thread may do once it runs.
+  void prepare_to_resume(const TracedThread& resuming, Until until);
   /// Call when threads that are blocked in the kernel may have been woken.
   void wake_soon();
-  bool is_wake_due() const { return next_wake_ <= event_loop_.now(); }
+  bool is_wake_due() const { return next_wake_ <= now(); }
   /// Call just before performing that check.
   void before_wake_check();
   void on_output_checked() { next_read_ = Time::max(); }
-  void record_print() { ++prints_; }
 
   bool has_disk() const { return disk_ != nullptr; }
-  /// Calls `use` if the node has a disk, and turns its errors into a NodeFailure.
-  void use_disk(const std::function<void(Disk&)>& use);
-  void on_directory_synced() { has_synced_directory_ = true; }
+  /// Records the effect of the thread's system call, which has returned, on the disk.
+  void update_disk(const TracedThread& thread, bool changes_file);
 
   Random random;
   const RandomPipe random_pipe;
   const std::string working_directory;  ///< with a trailing slash
+  Launcher launcher;
 
  private:
-  friend TracedThread;  // a thread that resumes updates the clock page and plans the next checks
+  /// Calls `use` if the node has a disk, and turns its errors into a NodeFailure.
+  void use_disk(const std::function<void(Disk&)>& use);
 
   // Each of these may unblock a thread that waits for the pipe.
   void write_input() override;
@@ -132,24 +156,18 @@ class TracedNode : public ProcessHost {
     ProcessHost::read_log();
   }
 
-  const EventLoop& event_loop_;
   SkewedClock clock_;
-  int page_id_;  ///< shared memory id of `page_`
-  ClockPage* page_;
   std::unique_ptr<Disk> disk_;  ///< null unless its power may fail
   bool has_synced_directory_ = false;
   std::map<NoteKind, std::string> notes_;
 
-  pid_t pid_ = -1;  ///< the process that runs the program, or will
-  int exit_status_ = 0;
-  bool has_program_ = false;
   std::set<pid_t> other_inputs_;
   std::vector<std::unique_ptr<TracedThread>> threads_;
 
   bool is_paused_ = false;
   Time next_wake_ = Time::max();  ///< when to check for threads woken by the kernel
   Time next_read_ = Time::max();  ///< when to read the node's output
-  int prints_ = 0;                ///< since the node was last idle
+  int prints_ = 0;                ///< see Pacing
 };
 
 enum class ThreadState {
@@ -159,14 +177,11 @@ enum class ThreadState {
   blocked   ///< asleep in the kernel, until the kernel wakes it or its deadline comes
 };
 
-/// Where a thread stops: at the next call that the tracer handles, or when its current one returns.
-enum class Until { next_stop, end_of_syscall, end_of_vfork };
-
 /// A thread under ptrace(2). Its times are on the node's monotonic clock.
 class TracedThread {
  public:
   /// The thread is in `running` exactly while its state is `running`.
-  TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid,
+  TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid, Pacing its_pacing,
                std::vector<TracedThread*>& running);
   ~TracedThread();
 
@@ -180,10 +195,15 @@ class TracedThread {
 
   /// Returns the latest time at which it resumes.
   Time deadline() const { return deadline_; }
-  void clear_deadline() { deadline_ = short_sleep_ = Time::max(); }
+  void clear_deadline() { deadline_ = Time::max(); }
+  /// Restores the deadline of a sleep that Pacing has stretched.
+  void end_short_sleep();
   /// Schedules a stopped thread to resume after `delay` and the random duration of a step.
   void make_ready(Time delay = Time(0));
-  void park(Time deadline);
+  void park(Time deadline) {
+    deadline_ = deadline;
+    set_state(ThreadState::parked);
+  }
   /// Lets a stopped thread run, at the loop's current time.
   void resume(Until until);
   /// Continues after a stop that takes no virtual time.
@@ -197,37 +217,22 @@ class TracedThread {
   std::uint64_t call() const { return call_; }
   std::uint64_t arg(int index) const { return Registers(registers_)[index]; }
   bool is_printing() const { return call_ == SYS_write || call_ == SYS_writev; }
+  /// Returns the descriptor of the file that the call may change, if any.
+  std::optional<std::uint64_t> changed_fd() const;
   /// Makes the kernel see `infinite` in this argument. The thread times out at `deadline` instead.
   void replace_timeout(int index, std::uint64_t infinite, Time deadline);
   /// Sets the call's result, and restores its arguments.
-  void set_result(std::int64_t result);
+  void set_result(std::int64_t result) {
+    registers_.result() = static_cast<std::uint64_t>(result);
+    set_registers(tid, registers_);
+  }
   /// Completes the call with this result, bypassing the kernel, and makes the thread ready.
   void complete_call(std::int64_t result);
-  /// Lets the call run without taking virtual time or a random number.
-  void run_free_call();
-
-  /// Call when it has been parked for a sleep. A sleep under 1 ms is stretched for as long as the
-  /// node is idle, because polling threads such as Go's sysmon would otherwise dominate the run.
-  void stretch_short_sleep(Time now, Time end);
-  void end_short_sleep();
-
-  /// Marks the call as one that only reads the clock or the process id, polls files, or yields.
-  /// Each such call in a row takes longer than the last, for up to `limit` calls.
-  void count_as_spin(std::int64_t limit = INT64_MAX);
-  /// Counts its clock reads since the last stop as spins. Returns whether there were any.
-  bool count_clock_reads();
-  /// Pauses a thread that was interrupted outside a system call. The pauses grow up to `max_pause`,
-  /// until it makes a call or its node receives input.
-  void preempt(Time max_pause);
-  bool was_preempted() const { return was_preempted_; }
-  /// Call when it has reached another stop, or has left its loop.
-  void on_progress(bool enters_syscall);
-  /// Cuts its pause short if it spins or busy-waits, as it may be waiting for this input.
-  void on_input();
 
   TracedNode& node;
   const pid_t tid;
   const pid_t pid;
+  Pacing pacing;
 
  private:
   char state_letter() const;
@@ -241,13 +246,6 @@ class TracedThread {
   std::uint64_t call_ = 0;
   Registers registers_ = {};  ///< on entry to that call
   Time deadline_ = Time::max();
-  Time short_sleep_ = Time::max();  ///< the original deadline of a stretched sleep
-  Time idle_sleep_{0};              ///< the stretched length of that sleep
-  int free_calls_ = 0;              ///< since it was last ready
-  std::int64_t spin_count_ = 0;
-  std::int64_t spins_before_call_ = 0;
-  bool was_preempted_ = false;
-  Time backoff_{0};  ///< how long its last preemption lasted
 };
 
 }  // namespace eddy

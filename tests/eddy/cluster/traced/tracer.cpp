@@ -56,11 +56,6 @@ std::string register_state(pid_t tid) {
 /// interrupts the tracer's waits every few milliseconds, so that it can check the running thread.
 class SpinDetector {
  public:
-  struct Decision {
-    Time max_pause{0};             ///< for TracedThread::preempt(); 0 lets it continue
-    std::optional<int> stop = {};  ///< its wait status, if it has reached another stop
-  };
-
   SpinDetector() {
     struct sigaction interrupt_waits = {};
     interrupt_waits.sa_handler = [](int) {};
@@ -101,7 +96,7 @@ class SpinDetector {
   /// Call at every stop other than an interrupt.
   void on_stop(TracedThread& thread, bool enters_syscall) {
     was_stopped_ = true;
-    thread.on_progress(enters_syscall);
+    thread.pacing.on_progress(enters_syscall);
     Usage& usage = usage_[thread.tid];
     usage.cpu = Time(0);
     usage.sampled_registers.clear();
@@ -109,10 +104,11 @@ class SpinDetector {
 
   /// Preempts a thread that busy-waits or has exhausted its time slice. Any other thread continues
   /// undisturbed, because the moment of this interrupt differs from run to run.
-  Decision on_interrupt(TracedThread& thread) {
+  /// Returns the thread's wait status if it has reached another stop meanwhile.
+  std::optional<int> on_interrupt(TracedThread& thread) {
     TracedNode& node = thread.node;
     Usage& usage = usage_[thread.tid];
-    const bool reads_clock = thread.count_clock_reads();
+    const bool reads_clock = thread.pacing.count_clock_reads();
     if (usage.cpu == Time(0) || reads_clock) return {};  // it will stop by itself
     const bool all_compute = std::ranges::all_of(
         node.threads(), [&](const auto& t) { return usage_[t->tid].cpu > Time(0); });
@@ -124,8 +120,8 @@ class SpinDetector {
     if (node.threads().size() == 1) return {};
     // Keep the pause short, so that a long computation is not slower in virtual than in real time.
     if (usage.cpu >= time_slices_[&node])
-      return preempt(usage, usage.cpu > check_interval ? check_interval : max_backoff);
-    if (thread.was_preempted() && !all_compute)  // waiting does not use up the time slice
+      return preempt(thread, usage.cpu > check_interval ? check_interval : max_backoff);
+    if (thread.pacing.was_preempted() && !all_compute)  // waiting does not use up the time slice
       usage.cpu = std::min(usage.cpu, check_interval);
     // Single-stepping is slow, so do it only if a loop is likely.
     const bool repeats = !usage.sampled_registers.insert(register_state(thread.tid)).second;
@@ -142,27 +138,30 @@ class SpinDetector {
 
   /// Preempts the thread if its registers cycle through the same states, which means that it waits
   /// for another thread. It stops in the smallest of these states, so that runs are deterministic.
-  Decision step_through_loop(TracedThread& thread, Usage& usage) {
+  std::optional<int> step_through_loop(TracedThread& thread, Usage& usage) {
     was_stopped_ = true;  // the steps do not count as its CPU time
     std::set<std::string> states;
     for (int step = 1, last_new = 0; step <= max_loop_steps; ++step) {
       ptrace(PTRACE_SINGLESTEP, thread.tid, 0, 0);
       const int status = wait_for_child(thread.tid, __WALL);
-      if (!WIFSTOPPED(status) || status >> 8 != SIGTRAP) return {.stop = status};
+      if (!WIFSTOPPED(status) || status >> 8 != SIGTRAP) return status;
       const auto [state, is_new] = states.insert(register_state(thread.tid));
       if (is_new) last_new = step;
-      if (step > 2 * last_new && state == states.begin()) return preempt(usage, max_backoff);
+      if (step > 2 * last_new && state == states.begin()) return preempt(thread, max_backoff);
     }
     usage.busy_waits = false;
-    thread.on_progress(/*enters_syscall=*/false);
+    thread.pacing.on_progress(/*enters_syscall=*/false);
     usage.sampled_registers.clear();
     return {};
   }
 
-  Decision preempt(Usage& usage, Time max_pause) {
-    usage.busy_waits = true;
+  std::optional<int> preempt(TracedThread& thread, Time max_pause) {
+    usage_[thread.tid].busy_waits = true;
     was_stopped_ = true;  // the next process to run has a different CPU clock
-    return {.max_pause = max_pause};
+    thread.node.add_note(NoteKind::nondeterminism,
+                         "busy-waited, or computed for long, until eddy preempted it");
+    thread.make_ready(thread.pacing.preempt(max_pause));
+    return {};
   }
 
   std::map<pid_t, Usage> usage_;
@@ -202,7 +201,7 @@ class Tracer : public TracedLoop {
   pid_t start(TracedNode& node, const Strings& command, Streams streams) {
     const Pipe attached = make_pipe();
     const auto index = static_cast<int>(std::ranges::find(nodes_, &node) - nodes_.begin());
-    const pid_t pid = node.fork_process(index, command, streams, attached);
+    const pid_t pid = node.launcher.fork_process(node, index, command, streams, attached);
     spin_detector_.on_start(node);
     close(attached.read_end);
     constexpr long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
@@ -213,7 +212,7 @@ class Tracer : public TracedLoop {
     if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
     wait_until_all_stopped();  // otherwise nodes that start together would race
     close(attached.write_end);
-    return node.pid();
+    return node.launcher.pid();
   }
 
   /// Kills the node's processes, and waits until they have exited.
@@ -276,6 +275,7 @@ class Tracer : public TracedLoop {
   /// Resumes a ready thread, or ends the wait of a parked or blocked one.
   void on_deadline(TracedThread& thread) {
     thread.clear_deadline();
+    thread.pacing.on_deadline();
     if (thread.state() == ThreadState::ready) return thread.resume(Until::next_stop);
     syscalls_.time_out(thread);
     if (thread.state() != ThreadState::blocked) return;
@@ -340,11 +340,11 @@ class Tracer : public TracedLoop {
   void handle_stop(TracedThread& thread, int status) {
     const int event = status >> 16;
     if (event == PTRACE_EVENT_STOP && !new_threads_.contains(thread.tid)) {
-      const auto [max_pause, stop] = spin_detector_.on_interrupt(thread);
-      if (stop) return handle_stop(thread, *stop);
-      return max_pause > Time(0) ? thread.preempt(max_pause) : thread.keep_running();
+      if (const auto stop = spin_detector_.on_interrupt(thread)) return handle_stop(thread, *stop);
+      if (thread.state() != ThreadState::ready) thread.keep_running();  // unless it was preempted
+      return;
     }
-    if (!thread.stops_after_call()) thread.count_clock_reads();
+    if (!thread.stops_after_call()) thread.pacing.count_clock_reads();
     spin_detector_.on_stop(thread, event == PTRACE_EVENT_SECCOMP);
     if (WIFEXITED(status) || WIFSIGNALED(status)) return handle_exit(thread, status);
 
@@ -354,7 +354,7 @@ class Tracer : public TracedLoop {
         if (thread.call() == SYS_exit_group) run_to_exit(thread);
         return;
       case PTRACE_EVENT_EXEC:
-        thread.node.on_exec(thread.tid);
+        thread.node.launcher.on_exec(thread.tid, thread.node.random);
         return thread.make_ready();
       case PTRACE_EVENT_CLONE:
       case PTRACE_EVENT_FORK:
@@ -373,7 +373,7 @@ class Tracer : public TracedLoop {
     TracedNode& node = thread.node;
     const pid_t child = tid_of_event(thread.tid);
     new_threads_.insert(child);
-    if (!node.has_program()) {  // the namespace's first process has started the node (launch.cpp)
+    if (!node.launcher.has_program()) {  // the namespace's first process has started the node
       ptrace(PTRACE_DETACH, thread.tid, 0, 0);
       remove_thread(thread);
       return add_thread(node, child, child);
@@ -403,7 +403,9 @@ class Tracer : public TracedLoop {
     const pid_t tid = thread.tid;
     const bool is_process = tid == thread.pid;
     remove_thread(thread);
-    node.on_exit(tid, status);
+    node.launcher.on_exit(tid, status);
+    node.wake_soon();
+    node.mark_killed_threads();
     if (is_process) syscalls_.on_process_exit(node, tid);
   }
 
@@ -427,8 +429,7 @@ class Tracer : public TracedLoop {
   }
 
   void add_thread(TracedNode& node, pid_t tid, pid_t pid) {
-    node.add_thread(std::make_unique<TracedThread>(node, tid, pid, running_));
-    threads_[tid] = node.threads().back().get();
+    threads_[tid] = &node.add_thread(tid, pid, running_);
     mark_running(*threads_[tid]);
   }
 
@@ -476,7 +477,7 @@ class TracedHost final : public TracedNode {
   }
   int end_process(bool /*is_exiting*/) override {
     tracer_.kill(*this);
-    return exit_status();
+    return launcher.exit_status();
   }
 
   Tracer& tracer_;
