@@ -371,10 +371,10 @@ std::int64_t SyscallEmulator::set_alarm(const TracedThread& thread, Time now) {
   }
   write_time(thread.tid, old_setting, old_interval, unit);
   if (old_setting != 0) write_time(thread.tid, old_setting + 16, left, unit);
-  Time deadline = now + first;
+  Time deadline = add_clamped(now, first);
   if (is_file) {
     set_timer_file(id, Time(0));  // clears an unread expiration
-    if (thread.arg(1) & TFD_TIMER_ABSTIME) {
+    if (thread.arg(1) & TFD_TIMER_ABSTIME && first < Time::max()) {
       const ProcFile info(thread.pid, "fdinfo/" + std::to_string(id.second));
       deadline = first - thread.node.clock_offset(info.number("clockid", 10, CLOCK_MONOTONIC));
     }
@@ -389,7 +389,7 @@ void SyscallEmulator::fire_alarm(AlarmId id) {
   node.wake_soon();
   const bool is_signal = id.second < 0;
   if (is_signal) kill(id.first, SIGALRM);
-  alarm.deadline += alarm.interval;
+  alarm.deadline = add_clamped(alarm.deadline, alarm.interval);
   const bool was_closed = !is_signal && !set_timer_file(id, Time(1));
   if (was_closed || alarm.interval <= Time(0)) alarms_.erase(id);
   if (is_signal) interrupt_parked(node);

@@ -266,6 +266,7 @@ class Tracer : public TracedLoop {
       if (time < due.time) due = {time, node, thread};
     }
     for (const auto& [id, alarm] : syscalls_.alarms()) {
+      if (alarm.deadline == Time::max()) continue;  // due_time() would overflow
       const Time time = alarm.node->due_time(alarm.deadline);
       if (time < due.time) due = {time, alarm.node, nullptr, &id};
     }
