@@ -1,7 +1,6 @@
 #include "tests/eddy/check/results.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "tests/eddy/check/crash_tolerance.hpp"
 
@@ -111,33 +110,32 @@ Results check_history(const Checker& checker, const History& history, const Chec
     of_survivors = history_of_survivors(history);
   const History& guaranteed_history = of_survivors ? *of_survivors : history;
 
-  CheckResult workload = check(checker, guaranteed_history, options);
-  StatsByOperation stats = operation_stats(checker, history);
-  ChecksByName others = facts.checks;
+  Results results = {.workload = check(checker, guaranteed_history, options),
+                     .other_checks = facts.checks,
+                     .stats = operation_stats(checker, history)};
+  CheckResult& workload = results.workload;
   if (trial || strict) {
     check_nodes_recover(history, facts.settled, workload);
-    others[stats_check] = check_some_succeed(history, stats);
-    others["malformed-replies"] = check_reply_format(history);
+    results.other_checks[stats_check] = check_some_succeed(history, results.stats);
+    results.other_checks["malformed-replies"] = check_reply_format(history);
   }
   if (facts.checks_crash_tolerance && workload.count(finding_kind::lost) == 0)
-    others["crash-tolerance"] = check_crash_tolerance(checker, guaranteed_history);
+    results.other_checks["crash-tolerance"] = check_crash_tolerance(checker, guaranteed_history);
 
-  bool passes_maelstrom = workload.verdict() == Verdict::valid;
-  Verdict verdict = Verdict::valid;
-  for (auto& [name, result] : others) {
+  results.passes_maelstrom = workload.verdict() == Verdict::valid;
+  for (auto& [name, result] : results.other_checks) {
     if (name == stats_check || name == availability_check)
-      passes_maelstrom &= result.verdict() == Verdict::valid;
+      results.passes_maelstrom &= result.verdict() == Verdict::valid;
     if (strict) promote_strict_findings(result);
-    verdict = std::max(verdict, result.verdict());
+    results.verdict = std::max(results.verdict, result.verdict());
   }
   if (strict) promote_strict_findings(workload);
-  if (verdict == Verdict::valid && workload.verdict() == Verdict::valid && stats.empty())
+  if (results.passed() && workload.verdict() == Verdict::valid && results.stats.empty())
     workload.add("no-operations", "no operation completed, so there is nothing to check.", {},
                  strict ? Severity::invalid : Severity::strict_only);
-  verdict = std::max(verdict, workload.verdict());
-  std::vector<Explanation> explanations = explain(history, workload, others);
-  return {verdict,          std::move(workload), std::move(others), std::move(explanations),
-          std::move(stats), passes_maelstrom};
+  results.verdict = std::max(results.verdict, workload.verdict());
+  results.explanations = explain(history, workload, results.other_checks);
+  return results;
 }
 
 std::vector<Explanation> Results::explained_anomalies() const {

@@ -40,10 +40,10 @@ double achieved_rate(const History& history, Time duration);
 
 /// The results of all checks of one history.
 struct Results {
-  Verdict verdict = Verdict::valid;       ///< the worst verdict of any check
-  CheckResult workload;                   ///< the result of the workload's checker
-  ChecksByName other_checks;              ///< "availability", "quiescence", ...
-  std::vector<Explanation> explanations;  ///< why the verdict is not valid
+  Verdict verdict = Verdict::valid;            ///< the worst verdict of any check
+  CheckResult workload;                        ///< the result of the workload's checker
+  ChecksByName other_checks;                   ///< "availability", "quiescence", ...
+  std::vector<Explanation> explanations = {};  ///< why the verdict is not valid
   StatsByOperation stats;
   bool passes_maelstrom = false;  ///< whether the checks that Maelstrom also has are valid
 

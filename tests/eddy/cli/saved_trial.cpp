@@ -128,9 +128,8 @@ class SavedTrial {
   bool show_smallest() {
     TestOptions shrunk = shrink(trial_, ProgressLine().callback());
     shrunk.log_stderr = shrunk.log_net_send = shrunk.log_net_recv = false;
-    const Test test = resolve(shrunk);
     const bool was_interrupted = clear_interrupt();
-    SavedTrial smallest(test, {}, store_, directory_ / "smallest");
+    SavedTrial smallest(resolve(shrunk), {}, store_, directory_ / "smallest");
     smallest.run();
     if (!smallest.trial_.result.fails_like(trial_.result)) {
       std::cout << labeled_line(
@@ -141,14 +140,14 @@ class SavedTrial {
 
     const std::string prefix = was_interrupted ? "(shrinking was interrupted) " : "";
     std::cout << labeled_line("smallest", prefix + smallest.trial_.result.why());
-    const std::string faults = join(fault_names(test.options.faults), ", ");
-    if (test.options.targeted && !was_interrupted)
+    const std::string faults = join(fault_names(shrunk.faults), ", ");
+    if (shrunk.targeted && !was_interrupted)
       std::cout << labeled_line("faults", faults.empty() ? "none required" : "required: " + faults);
     smallest.show_details();
     return true;
   }
 
-  const Test& test_;
+  const Test test_;
   SaveOptions options_;
   Store& store_;
   std::filesystem::path directory_;
