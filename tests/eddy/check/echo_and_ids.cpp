@@ -97,7 +97,8 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
     for (const auto& [id, ops] : duplicates) explain_duplicate(id, ops, result);
   } catch (const UncheckableHistory& error) {
     for (const Ops& ops : ops_by_id) explain_duplicate(ops[0]->value, ops, result);
-    result.set_unknown(error.code, error.sentence + ", so the ids have no range.");
+    result.set_unknown(error.code,
+                       error.sentence + ", so Maelstrom's checker cannot sort the ids.");
   }
   return result;
 }

@@ -14,8 +14,7 @@ Json read_edn(std::string_view text);
 /// Whether the text of a history is Maelstrom's history.edn rather than JSON.
 bool is_edn_history(std::string_view text);
 
-/// Converts history.edn to history.jsonl, adding missing indices. Throws
-/// HistoryError.
+/// Converts history.edn to history.jsonl, adding missing indices. Throws HistoryError.
 std::string edn_to_jsonl(std::string_view edn_history);
 
 }  // namespace eddy

@@ -119,7 +119,7 @@ inline constexpr char lost[] = "lost";
 struct CheckResult {
   std::map<std::string, std::vector<Finding>> findings = {};  ///< the first eight of each kind
   Json metrics = Json::object();                              ///< statistics for results.json
-  std::map<std::string, std::string> summaries = {};  ///< of the main metrics, by a short name
+  std::map<std::string, std::string> summaries = {};  ///< one-line texts for the terminal, by label
 
   void add(const std::string& kind, const Sentence& sentence, Symptom symptom = {},
            Severity severity = Severity::invalid);

@@ -33,8 +33,8 @@ inline constexpr const char* net_timeout = "net-timeout";
 /// Starts the text of the error of a kafka poll whose offsets could not be committed.
 inline constexpr const char* commit_error_prefix = "`commit_offsets`";
 
-/// One event of a history: the invocation of an operation, or its completion. `fail`
-/// means that the operation certainly did not happen, `info` that its outcome is unknown.
+/// One event of a history: the invocation of an operation, or its completion. `fail` means that
+/// the operation certainly did not happen, `info` that its outcome is unknown.
 struct Op {
   std::int64_t index = 0;
   std::int64_t time_ns = 0;

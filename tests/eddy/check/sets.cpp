@@ -115,8 +115,8 @@ std::int64_t latency_ms(const Element& element, const Op* until) {
 }
 
 /// Adds the metrics "<name>" and "<name>-count".
-void add_element_metrics(const std::string& name, const std::vector<Element>& elements,
-                         Json& metrics) {
+void add_list_metrics(const std::string& name, const std::vector<Element>& elements,
+                      Json& metrics) {
   metrics[name] = Json::array();
   for (const Element& element : elements) metrics[name].push_back(element.value);
   metrics[name + "-count"] = elements.size();
@@ -187,9 +187,9 @@ CheckResult check_set_full(const History& history, const std::string& add) {
                     {"stable-count", stable.size()},
                     {"worst-stale", worst_of(stale)},
                     {"duplicated-count", 0}};
-  add_element_metrics("lost", lost, result.metrics);
-  add_element_metrics("stale", stale, result.metrics);
-  add_element_metrics("never-read", never_read, result.metrics);
+  add_list_metrics("lost", lost, result.metrics);
+  add_list_metrics("stale", stale, result.metrics);
+  add_list_metrics("never-read", never_read, result.metrics);
   if (!stable.empty()) {
     const Json ms = latency_quantiles(stable);
     result.metrics["stable-latencies"] = ms;

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-// Helpers for strings, which all parts of eddy use.
+// Helpers for strings and vectors, which all parts of eddy use.
 
 namespace eddy {
 

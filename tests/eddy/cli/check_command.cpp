@@ -62,7 +62,7 @@ int check_command(const Arguments& args) {
       std::cout << dump_json(json, 2) << '\n';
     } else {
       std::cout << format_summary(TrialResult{results})
-                << labeled_line("history", name + ", judged as " + checker.name);
+                << labeled_line("history", name + ", checked as " + checker.name);
     }
     return exit_status_of(results.verdict);
   } catch (const HistoryError& error) {

@@ -16,8 +16,8 @@ namespace eddy {
 namespace {
 
 std::string verdict_line(const Exploration& found) {
-  const std::uint64_t run = found.sum(&DeviationLevel::run),
-                      inconclusive = found.sum(&DeviationLevel::inconclusive);
+  const std::uint64_t run = found.sum(&DeviationLevel::run);
+  const std::uint64_t inconclusive = found.sum(&DeviationLevel::inconclusive);
   if (found.failure) return labeled_line("fails", "schedule {}: {}", run, found.failure->anomalies);
   if (found.interrupted) return labeled_line("interrupted", "after {} schedules; none failed", run);
   if (found.levels[0].inconclusive > 0)
@@ -50,7 +50,7 @@ TestOptions explore_defaults() {
 /// Returns the command line that reproduces this schedule.
 std::string schedule_command(const ExploredTest& test, const Schedule& schedule) {
   TestOptions defaults = explore_defaults();
-  defaults.time_limit_s = test.options.time_limit_s;  // this is the window
+  defaults.time_limit_s = test.options.time_limit_s;  // printed as --window instead
   return command_line(
       test.options, "explore", defaults,
       fmt::format("--window {} --long-fault {} --script {} --schedule {}",
@@ -116,9 +116,9 @@ int explore_command(const Arguments& args) {
   const auto given = args.parse({shared, own});
 
   require_usage(!given.contains("script") || !given.contains("operations"),
-                "--script and --operations exclude each other");
+                "--script cannot be combined with --operations");
   require_usage(!given.contains("schedule") || !given.contains("deviations"),
-                "--schedule and --deviations exclude each other");
+                "--schedule cannot be combined with --deviations");
   require_usage(options.node_count > 1 || !options.has_fault(FaultKind::partition),
                 "--nemesis partition cannot take effect with a single node");
   options.time_limit_s = window_ms / 1000;

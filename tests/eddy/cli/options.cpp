@@ -119,7 +119,7 @@ std::string command_line(TestOptions options, const std::string& command, TestOp
                                  shell_quote(options.workload), options.seed);
   defaults.workload = options.workload;
   defaults.seed = options.seed;
-  // A smaller test may have lost a fault, whose option would then be rejected.
+  // Shrinking may have removed a fault, and its option is rejected without it.
   if (!options.has_fault(FaultKind::loss)) options.p_loss = defaults.p_loss;
   if (!options.has_fault(FaultKind::duplicate)) options.p_duplicate = defaults.p_duplicate;
   if (!options.node_names.empty()) {

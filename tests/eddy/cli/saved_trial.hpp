@@ -14,7 +14,7 @@ struct SaveOptions {
   std::string store = "store";
   bool no_shrink = false;
   std::shared_ptr<TrialDriver> driver = nullptr;  ///< for an explored schedule
-  Provenance provenance = {};  ///< needs only a schedule, and a command other than `eddy test`
+  Provenance provenance = {};  ///< set only by `eddy explore`; run_and_show() fills in the rest
 };
 
 /// Runs the test, saves it in a new directory of the store, shows it, and returns the exit status.

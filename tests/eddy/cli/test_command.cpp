@@ -28,7 +28,8 @@ std::string coverage_lines(const SeedResults& results, const Test& base) {
   }
   if (!counts.empty()) text += labeled_line("faults", join(counts, ", "));
   if (!untried.empty())
-    text += labeled_line("not tried", "{} (or no effect)", join(fault_names(untried), ", "));
+    text += labeled_line("not tried", "{} (not injected, or had no effect)",
+                         join(fault_names(untried), ", "));
   if (base.spec->has_transactions)
     text += labeled_line("checked", join(base.options.consistency_models, ", "));
   return text;
@@ -141,7 +142,7 @@ int test_command(const Arguments& args) {
   const bool has_seeds = given.contains("seeds");
   require_usage(!has_seeds || options.simulate, "--seeds needs --simulate");
   require_usage(!has_seeds || !given.contains("test-count"),
-                "--seeds and --test-count exclude each other");
+                "--seeds cannot be combined with --test-count");
   require_usage(has_seeds || !limits.keep_going, "--keep-going needs --seeds");
   require_usage(has_seeds || !given.contains("jobs"), "--jobs needs --seeds");
   require_usage(limits.seeds - 1 <= UINT64_MAX - options.seed,

@@ -121,7 +121,8 @@ Strings Cluster::notes() const {
     const std::string note = member.host->note();
     if (!note.empty() && seen.insert(note).second) notes.push_back(id + ' ' + note);
     if (member.sent_init_ok_twice)
-      notes.push_back(id + " replied to `init` twice. Maelstrom would soon ignore such a node. " +
+      notes.push_back(id +
+                      " replied to `init` twice. Maelstrom may ignore all its further output. " +
                       duplicate_init_ok_advice);
   }
   return notes;

@@ -95,7 +95,7 @@ class Cluster {
   Strings ids_;
   std::map<std::string, Member> members_;
   Violations violations_;
-  /// Counts recent messages to long queues, by receiver and body.
+  /// How often each message was recently sent to a receiver whose queue is long.
   std::map<std::string, std::size_t> flood_sample_;
   std::size_t flood_sample_size_ = 0;
   std::function<void()> on_ready_;

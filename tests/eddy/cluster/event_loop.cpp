@@ -53,8 +53,7 @@ void PollLoop::poll_files(Time max_wait) {
 void RealLoop::run_once() {
   poll_files(timers_.next_due().value_or(Time::max()) - now());
   const Time start = now();
-  if (const auto due = timers_.next_due())
-    max_timer_delay_ = std::max(max_timer_delay_, start - *due);
+  if (const auto due = timers_.next_due()) max_delay_ = std::max(max_delay_, start - *due);
   while (const auto callback = timers_.pop_due(start)) callback();
 }
 

@@ -42,8 +42,8 @@ class EventLoop {
 
   /// Returns the longest delay of any timer since reset_lag(); always zero in virtual time. On a
   /// busy machine this adds to all measured latencies.
-  Time max_timer_delay() const { return max_timer_delay_; }
-  void reset_lag() { max_timer_delay_ = Time(0); }
+  Time max_timer_delay() const { return max_delay_; }
+  void reset_lag() { max_delay_ = Time(0); }
 
  protected:
   /// Runs the callbacks that are due next.
@@ -52,14 +52,14 @@ class EventLoop {
   Time next_timer() const;
 
   glomers::Timers timers_;
-  Time max_timer_delay_{0};
+  Time max_delay_{0};
 
  private:
   bool stopped_ = false;
 };
 
-/// Virtual time: the clock jumps to the time of the next callback. run() throws std::logic_error if
-/// there is none, or if callbacks without delay follow each other endlessly.
+/// Virtual time: the clock jumps to the time of the next callback. run() throws InternalError if no
+/// timer is pending, and std::logic_error if time stops advancing.
 class VirtualLoop : public EventLoop {
  public:
   Time now() const override { return now_; }

@@ -99,7 +99,7 @@ void TargetedNemesis::observe(const NetworkEvent& event) {
     const bool is_novel = event.time > last + min_novel_silence;
     last = event.time;
     if (is_novel) on_novel_message(sender);
-    for (auto& [node, count] : activity_) count *= 0.9;
+    for (auto& [node, count] : activity_) count *= 0.9;  // older messages count less
     activity_[sender] += 1;
     last_peer_message_ = event.time;
   } else if (event.time < last_peer_message_ + max_peer_silence) {
@@ -154,7 +154,7 @@ void TargetedNemesis::wait(TargetedFault& fault) {
 void TargetedNemesis::choose_victim(TargetedFault& fault, const std::string& sender) {
   const auto busiest = std::ranges::max_element(
       activity_, [](const auto& a, const auto& b) { return a.second < b.second; });
-  const auto choice = fault.random.below(5);
+  const auto choice = fault.random.below(5);  // 0, 1: the busiest; 2, 3: the sender; 4: none
   std::string victim = sender;
   if (choice < 2 && busiest != activity_.end()) victim = busiest->first;
   if (choice == 4) victim.clear();  // the fault picks its own nodes, possibly several

@@ -6,8 +6,7 @@
 namespace eddy {
 
 double Traffic::per_operation(std::uint64_t total) const {
-  return operation_count == 0 ? 0
-                              : static_cast<double>(total) / static_cast<double>(operation_count);
+  return operation_count ? static_cast<double>(total) / static_cast<double>(operation_count) : 0;
 }
 
 Json Traffic::to_json() const {
@@ -54,8 +53,7 @@ void Network::send(Message sent) {
   const Role from = receivers_.at(sent.src).role;
   const Role to = receivers_.at(sent.dest).role;
   const bool involves_client = from == Role::client || to == Role::client;
-  if (is_reseeded_ && from != Role::client)
-    random_ = receivers_.at(sent.src).outgoing_random.split();
+  if (is_reseeded_ && from != Role::client) random_ = receivers_.at(sent.src).send_random.split();
   sent.id = static_cast<std::int64_t>(next_message_id_);
   const Envelope envelope = {
       .id = next_message_id_++,
@@ -131,7 +129,7 @@ void Network::end_stall() {
 void Network::enqueue(const Envelope& envelope, Time latency) {
   Receiver& receiver = receivers_.at(envelope.message->dest);
   receiver.queue.emplace(std::pair(loop_.now() + latency, next_arrival_++), envelope);
-  take_next(receiver, false);
+  take_next(receiver, /*is_awake=*/false);
 }
 
 /// Starts the delivery of the next message, unless the receiver is busy. `is_awake` is true if it
@@ -142,7 +140,8 @@ void Network::take_next(Receiver& receiver, bool is_awake) {
     const Time due = receiver.queue.begin()->first.first;
     if (options_.delivery == Delivery::ideal && due > now) {
       loop_.cancel(receiver.wake_up);
-      receiver.wake_up = loop_.at(due, [this, &receiver] { take_next(receiver, false); });
+      receiver.wake_up =
+          loop_.at(due, [this, &receiver] { take_next(receiver, /*is_awake=*/false); });
       return;
     }
     Envelope envelope = receiver.queue.extract(receiver.queue.begin()).mapped();
@@ -175,7 +174,7 @@ void Network::hand_over(Receiver& receiver, const Envelope& envelope) {
     receiver.deferred.push_back(envelope);
   else if (scheduler_)
     scheduler_->after_delivery(*envelope.message);
-  take_next(receiver, true);
+  take_next(receiver, /*is_awake=*/true);
 }
 
 void Network::deliver(Receiver& receiver, const Envelope& envelope) {
@@ -188,7 +187,7 @@ void Network::deliver(Receiver& receiver, const Envelope& envelope) {
   if (envelope.kind == Traffic::Kind::client)
     receivers_.at(envelope.message->src).last_latency = loop_.now() - envelope.sent_at;
   report(NetworkEvent::Kind::received, envelope);
-  receiver.outgoing_random = Random(envelope.seed);
+  receiver.send_random = Random(envelope.seed);
   receiver.on_receive(*envelope.message);
 }
 
@@ -202,7 +201,7 @@ void Network::requeue(Receiver& receiver, const std::vector<Envelope>& envelopes
   Time before_all = Time::min();
   for (const Envelope& envelope : envelopes)
     receiver.queue.emplace(std::pair(before_all++, envelope.id), envelope);
-  take_next(receiver, true);
+  take_next(receiver, /*is_awake=*/true);
 }
 
 void Network::report(NetworkEvent::Kind kind, const Envelope& envelope) const {

@@ -133,9 +133,8 @@ class Network {
   void stall(std::set<Link> links) { stalled_links_ = std::move(links); }
   void end_stall();
 
-  /// Sets the random numbers for a client's next request. From the first call on, every other
-  /// message derives its own from the one that its sender received last. The delays and losses that
-  /// follow from one request then no longer depend on other requests.
+  /// Seeds the next client request. From then on, each message is seeded from the last message that
+  /// its sender received, so removing one request does not change the delays of others.
   void reseed(Random random);
 
   void set_latency(Latency latency) { options_.latency = latency; }
@@ -165,7 +164,7 @@ class Network {
     std::size_t received_in_pause = 0;
     std::optional<Time> removed_at = std::nullopt;
     Time last_latency{0};
-    Random outgoing_random{0};  ///< seeded by the last message that it received
+    Random send_random{0};  ///< seeded by the last message that it received
   };
 
   void transmit(const Envelope& envelope);

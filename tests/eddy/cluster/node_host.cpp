@@ -65,7 +65,7 @@ void NodeHost::fail(FailureKind kind, const std::string& cause, const std::strin
   std::deque<std::string> log_lines = log_.last_lines();
   for (std::string& log_line : log_lines) log_line = escape_controls(abbreviate(log_line));
   std::string text = cause;
-  if (!line.empty()) text += "\n  the line: " + escape_controls(abbreviate(line));
+  if (!line.empty()) text += "\n  offending output: " + escape_controls(abbreviate(line));
   if (log_lines.empty())
     text += "\n  it wrote nothing to stderr";
   else

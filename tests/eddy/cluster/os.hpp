@@ -39,7 +39,7 @@ struct Interrupted : std::runtime_error {
 };
 
 /// Installs signal handlers. The first SIGINT, SIGTERM or SIGHUP only sets the interrupt flag, so
-/// that eddy can stop the nodes and write the results. A later one kills the process.
+/// that eddy can stop the nodes and write the results. Another, a second or two later, kills eddy.
 void catch_interrupts();
 bool is_interrupted();
 /// Clears the interrupt flag, and returns its previous value.

@@ -20,8 +20,7 @@ std::string verdict_lines(const TrialResult& result) {
   text += note_lines(result.notes);
   if (result.passed())
     for (const auto& [kind, note] : result.strict_only_notes())
-      if (kind != finding_kind::silenced)
-        text += labeled_line("note", note);  // among the notes already
+      if (kind != finding_kind::silenced) text += labeled_line("note", note);  // noted above
   return text;
 }
 
@@ -35,8 +34,7 @@ std::string metric_lines(const Results& results, const std::string& traffic) {
     if (each.ok > 0)
       text += labeled_line("latency", "{}: median {:.2f}, p99 {:.2f}, max {:.2f} ms", f,
                            each.latency_ms(0.5), each.latency_ms(0.99), each.latency_ms(1));
-  for (const auto& [name, summary] : results.workload.summaries)
-    text += labeled_line(name, summary);
+  for (const auto& [label, line] : results.workload.summaries) text += labeled_line(label, line);
   return text;
 }
 
@@ -59,7 +57,7 @@ std::string format_summary(const Trial& trial) {
   std::string lines;
   if (const double target = trial.test.options.rate; target > 0)
     lines = labeled_line("rate", "{:.2f} of {:.2f} operations per second", trial.rate(), target);
-  lines += labeled_line("messages", "{} in all, {} between servers, {:.2f} per operation",
+  lines += labeled_line("messages", "{} total, {} between servers, {:.2f} per operation",
                         traffic.client_messages + traffic.server_messages, traffic.server_messages,
                         traffic.messages_per_operation());
   lines += labeled_line("bytes", "{} between servers, {:.0f} per operation", traffic.server_bytes,

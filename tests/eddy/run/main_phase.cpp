@@ -61,9 +61,9 @@ void MainPhase::dispatch() {
   }
 }
 
-/// Once --operations has skipped an operation, each operation's worker and delays depend
-/// only on that operation's own random draw. Removing one operation then barely affects the others,
-/// so races survive shrinking.
+/// Once --operations has skipped an operation, each operation's worker and delays depend only on
+/// that operation's own random draw. Removing one operation then barely affects the others, so
+/// races survive shrinking.
 void MainPhase::perform(OperationStream& stream, const std::vector<Worker*>& idle) {
   const std::uint64_t draw = random_.next();
   Worker& usual = workers_[draw % workers_.size()];

@@ -23,12 +23,12 @@ CheckResult check_availability(const Trial& trial) {
   result.metrics["ok-fraction"] = fraction;
   // Maelstrom compares a 32-bit float, so 9 of 10 is less than 0.9.
   if (!minimum || static_cast<double>(static_cast<float>(fraction)) >= *minimum) return result;
-  result.add("availability", Sentence("only {:.6g} % of all operations succeeded: {}",
+  result.add("availability", Sentence("only {:.6g}% of all operations succeeded: {}",
                                       100 * fraction, summarize_errors(trial.history, "")));
   return result;
 }
 
-/// Returns the faults of a trial, except those that affected no node and no message.
+/// Returns the faults of a trial, except those that had no nodes or traffic to act on.
 std::vector<FaultSpan> effective_faults(const Trial& trial) {
   std::vector<FaultSpan> faults = fault_spans(trial.history);
   std::erase_if(faults, [&](const FaultSpan& fault) {
@@ -74,9 +74,9 @@ ChecksByName check_nodes_and_messages(const Trial& trial) {
     if (!holds.value_or(true)) checks[name].add(name, otherwise);
   };
   expect("quiescence", trial.quiescent,
-         "nodes and services still sent messages 60 s after the last operation. If nodes send "
-         "messages even when there is nothing to do, their program must say so: "
-         "Program::has_heartbeats. Probes for a crashed node must back off to a few per second.");
+         "nodes and services still sent messages 60 s after the last operation. If the nodes send "
+         "heartbeats, set Program::has_heartbeats. Probes for a crashed node must back off to a "
+         "few per second.");
   expect("convergence", trial.converged,
          "120 s after the last operation, nodes returned different values or did not reply.");
   // Only for partitions does the history record which links worked. Under targeted ones, a node may

@@ -24,8 +24,7 @@ namespace {
 constexpr int interrupted_status = 130;
 
 std::string describe_exit(int status) {
-  if (WIFEXITED(status))
-    return fmt::format("the node's program ended the process with status {}", WEXITSTATUS(status));
+  if (WIFEXITED(status)) return fmt::format("a node called exit({})", WEXITSTATUS(status));
   if (WTERMSIG(status) == SIGPROF) return "a node never returned from a handler";
   return std::string("a node crashed: ") + strsignal(WTERMSIG(status));
 }

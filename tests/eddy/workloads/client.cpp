@@ -32,7 +32,7 @@ std::string why_malformed(const Json& reply, std::string_view request, const Rep
     const bool is_expected = name == "type" || name == "in_reply_to" || name == "msg_id" ||
                              (schema.field && name == schema.field);
     if (!is_expected && !schema.allows_extra_fields)
-      return fmt::format("field '{}' does not belong to {}", abbreviate(name), type);
+      return fmt::format("unexpected field '{}' in {}", abbreviate(name), type);
   }
   if (reply.contains("msg_id") && !is_integer(reply["msg_id"]))
     return "field 'msg_id' must be an integer";
@@ -56,8 +56,8 @@ void send_request(ClientPort& port, const Invocation& invocation, Request reques
   port.rpc(std::move(request.body), std::move(complete));
 }
 
-void send_setup_requests(ClientPort& port, std::span<const Request> requests,
-                         const std::function<void(std::optional<std::string>)>& done) {
+void send_setup(ClientPort& port, std::span<const Request> requests,
+                const std::function<void(std::optional<std::string>)>& done) {
   if (requests.empty()) return done(std::nullopt);
   port.rpc(requests[0].body, [=, &port](const RpcResult& result) {
     if (!result.ok()) return done(result.error->what());
@@ -65,7 +65,7 @@ void send_setup_requests(ClientPort& port, std::span<const Request> requests,
     const auto reason = why_malformed(reply, type_of(requests[0].body), requests[0].reply);
     if (!reason.empty())
       return done(fmt::format("malformed reply: {}, got {}", reason, short_json(reply)));
-    send_setup_requests(port, requests.subspan(1), done);
+    send_setup(port, requests.subspan(1), done);
   });
 }
 

@@ -97,7 +97,7 @@ void send_request(ClientPort& port, const Invocation& invocation, Request reques
                   std::function<void(const Json& reply)> on_reply = nullptr);
 
 /// Sends the requests one at a time, and calls back with the first error, if any.
-void send_setup_requests(ClientPort& port, std::span<const Request> requests,
-                         const std::function<void(std::optional<std::string> error)>& done);
+void send_setup(ClientPort& port, std::span<const Request> requests,
+                const std::function<void(std::optional<std::string> error)>& done);
 
 }  // namespace eddy

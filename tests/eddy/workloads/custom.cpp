@@ -73,7 +73,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
     if (has_exited) out.text += '\n';
     for (const std::string& line : take_lines(out.text))
       if (!trim(line).empty() && !on_line(line)) return "";
-    if (out.text.size() > max_line_bytes) return failure("prints without newlines");
+    if (out.text.size() > max_line_bytes) return failure("printed a line longer than 1 MiB");
 
     const Time waited = std::chrono::steady_clock::now() - started;
     if (has_exited || waited < max_silent_wait) continue;
@@ -161,20 +161,19 @@ bool repeats_request(const Json& asked, const Json& replied) {
 /// checker rarely needs the invocation.
 void custom_client(const Invocation& invocation, ClientPort& port, Done done) {
   Request request = {body_of(invocation), {.allows_extra_fields = true}};
-  send_request(
-      port, invocation, request, done, [done, value = invocation.value](const Json& reply) {
-        Json all = value.is_null() ? Json::object() : value;
-        all.update(reply);
-        for (const char* const name : {"type", "msg_id", "in_reply_to"}) all.erase(name);
-        for (const auto& [name, replied] : all.items()) {
-          if (!value.contains(name) || repeats_request(value[name], replied)) continue;
-          const std::string reason = fmt::format("field '{}' differs from the request's, {}", name,
-                                                 short_json(value[name]));
-          return done(
-              {OpType::info, value, Json::array({malformed_reply, reason, short_json(reply)})});
-        }
-        done({OpType::ok, all.empty() ? Json() : all});
-      });
+  const Json& value = invocation.value;
+  send_request(port, invocation, request, done, [done, value](const Json& reply) {
+    Json all = value.is_null() ? Json::object() : value;
+    all.update(reply);
+    for (const char* const name : {"type", "msg_id", "in_reply_to"}) all.erase(name);
+    for (const auto& [name, replied] : all.items()) {
+      if (!value.contains(name) || repeats_request(value[name], replied)) continue;
+      const std::string reason =
+          fmt::format("field '{}' differs from the request's, {}", name, short_json(value[name]));
+      return done({OpType::info, value, Json::array({malformed_reply, reason, short_json(reply)})});
+    }
+    done({OpType::ok, all.empty() ? Json() : all});
+  });
 }
 
 /// Replaces op indices with their clients: "#17 read 3" becomes "c2 of n1 read 3".

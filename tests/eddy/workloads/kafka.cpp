@@ -72,12 +72,11 @@ class KafkaClient {
     const Json& key = invocation.value.at(0).at(1);
     const Json& message = invocation.value.at(0).at(2);
     Json body = {{"type", "send"}, {"key", key}, {"msg", message}};
-    send_request(
-        port, invocation, {std::move(body), {"offset", json_type::integer}}, done,
-        [=](const Json& reply) {
-          const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
-          done({OpType::ok, Json::array({sent})});
-        });
+    Request request = {std::move(body), {"offset", json_type::integer}};
+    send_request(port, invocation, std::move(request), done, [=](const Json& reply) {
+      const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
+      done({OpType::ok, Json::array({sent})});
+    });
   }
 
   void poll(const Invocation& invocation, ClientPort& port, Done done) {
@@ -114,11 +113,10 @@ class KafkaClient {
       return finish(nullptr);
     }
     Json body = {{"type", "list_committed_offsets"}, {"keys", invocation.value}};
-    send_request(port, invocation,
-                 {std::move(body), {"offsets", offsets_by_key}, OnError::always_fail}, done,
-                 [finish](const Json& reply) {
-                   finish({{"committed", reply["offsets"]}});
-                 });
+    Request request = {std::move(body), {"offsets", offsets_by_key}, OnError::always_fail};
+    send_request(port, invocation, std::move(request), done, [finish](const Json& reply) {
+      finish({{"committed", reply["offsets"]}});
+    });
   }
 
   Offsets next_offsets_;  ///< where the next poll begins, for each assigned key

@@ -85,9 +85,11 @@ Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
   for (const KafkaLog& log : history.logs)
     for (const KafkaMessage& message : log.messages) {
       if (message.polled ? !new_logs.contains(&log) : !message.acknowledged) continue;
-      result.add("unseen", Sentence("no poll{} returned {}, which {} had sent.",
-                                    message.polled ? " but the last" : "", message.name(),
-                                    message.sender ? message.sender->client() : "nobody"));
+      result.add(
+          "unseen",
+          Sentence("{} returned {}, which {} had sent.",
+                   message.polled ? "only the last poll, which Maelstrom ignores," : "no poll",
+                   message.name(), message.sender ? message.sender->client() : "nobody"));
       counts[log.key] = counts.value(log.key, 0) + 1;
     }
   return counts;
@@ -300,7 +302,7 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
       if (own.contains(log) && !returned->contains(log->key))
         result.add_strict_only(
             "forgotten-commit",
-            Sentence("{} got no committed offset of {}, although it had committed one.",
+            Sentence("{} received no committed offset for {}, although it had committed one.",
                      op->client(), log->name()));
   }
 }

@@ -26,8 +26,7 @@ class KafkaReader {
  private:
   const KafkaOperation& read_op(const Op* invocation, const Op& completion) {
     const auto number = static_cast<int>(result_.operations.size());
-    KafkaOperation& op =
-        result_.operations.emplace_back(KafkaOperation{number, invocation, &completion});
+    auto& op = result_.operations.emplace_back(KafkaOperation{number, invocation, &completion});
     const Json& value = completion.value;
     try {
       if (op.is_assign())

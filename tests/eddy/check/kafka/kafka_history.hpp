@@ -42,9 +42,8 @@ struct KafkaMessage {
   Json value;
   /// Its offsets, each with the first operation that saw it there. More than one is an anomaly.
   std::map<std::int64_t, const KafkaOperation*> offsets = {};
-  const KafkaOperation* sender =
-      nullptr;                ///< the last operation that sent it, whatever the outcome
-  bool acknowledged = false;  ///< a send of it succeeded
+  const KafkaOperation* sender = nullptr;  ///< its last send, whatever the outcome
+  bool acknowledged = false;               ///< a send of it succeeded
   bool send_failed = false;
   bool polled = false;  ///< a successful poll returned it
 

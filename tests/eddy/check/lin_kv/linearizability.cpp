@@ -14,9 +14,9 @@ using OpSet = std::bitset<256>;
 /// A state that explains the history so far. In this file, a write may also be a cas.
 struct Configuration {
   std::size_t value = 0;  ///< of the register
-  OpSet linearized = {};  ///< open writes that have taken effect and will end
+  OpSet linearized = {};  ///< writes that have taken effect but have not returned yet
   /// Open reads that have not found their value yet, and writes without an end that have taken
-  /// effect. A configuration with fewer of these allows more continuations.
+  /// effect. They share a set because, for both, a subset allows more continuations.
   OpSet pending = {};
   /// The last steps that led here, if they are kept.
   std::vector<LinearizabilityResult::Step> order = {};
@@ -102,9 +102,9 @@ class Search {
       return;
     }
     if (!operations_[op].ret) {
-      const auto equivalent =
-          std::find_if(open_writes_.rbegin(), open_writes_.rend(),
-                       [&](std::uint32_t other) { return are_equivalent(op, other); });
+      const auto equivalent = std::find_if(open_writes_.rbegin(), open_writes_.rend(), [&](auto i) {
+        return are_equivalent(operations_[op], operations_[i]);
+      });
       if (equivalent != open_writes_.rend()) earlier_equivalents_[op] = *equivalent;
     }
     open_writes_.push_back(op);
@@ -178,11 +178,9 @@ class Search {
   }
 
   /// Equal writes without an end are interchangeable, so they are tried only in invocation order.
-  bool are_equivalent(std::uint32_t a, std::uint32_t b) const {
-    return !operations_[b].ret && operations_[a].kind == operations_[b].kind &&
-           operations_[a].value == operations_[b].value &&
-           (operations_[a].kind != RegisterOperation::Kind::cas ||
-            operations_[a].from == operations_[b].from);
+  static bool are_equivalent(const RegisterOperation& a, const RegisterOperation& b) {
+    return !b.ret && a.kind == b.kind && a.value == b.value &&
+           (a.kind != RegisterOperation::Kind::cas || a.from == b.from);
   }
 
   LinearizabilityResult failure(Verdict verdict, std::uint32_t op) const {
@@ -208,9 +206,9 @@ class Search {
 LinearizabilityResult check_linearizability(const std::vector<RegisterOperation>& operations,
                                             std::size_t initial, std::size_t max_configurations) {
   // Tracking orders is slow, and they are only needed to explain a failure.
-  const LinearizabilityResult found = Search(operations, initial, max_configurations, false).run();
+  const auto found = Search(operations, initial, max_configurations, /*keeps_orders=*/false).run();
   if (found.verdict != Verdict::invalid) return found;
-  return Search(operations, initial, max_configurations, true).run();
+  return Search(operations, initial, max_configurations, /*keeps_orders=*/true).run();
 }
 
 }  // namespace eddy

@@ -93,11 +93,11 @@ TEST_CASE("a cycle is explained step by step") {
   CHECK(explain("3 invoke w x 1, w y 1 \n 4 txn r x, r y 1 \n 3 ok w x 1, w y 1",
                 "snapshot-isolation") ==
         "G-single-item: T1 (process 4) read null from key \"x\", which T2 (process "
-        "3) replaced by 1, and T2 wrote 1 to key \"y\", which T1 read. No order of the "
+        "3) replaced with 1, and T2 wrote 1 to key \"y\", which T1 read. No order of the "
         "transactions allows this.");
   CHECK(explain("0 txn w x 1 \n 1 txn r x", "strict-serializable") ==
         "G-single-item-realtime: T1 (process 0) had ended before T2 (process 1) began, and T2 read "
-        "null from key \"x\", which T1 replaced by 1. No order of the transactions "
+        "null from key \"x\", which T1 replaced with 1. No order of the transactions "
         "allows this.");
   const CheckResult result = check_script(anomalies[0].history, "read-uncommitted");
   const Subject& subject = result.findings.at("G0")[0].subject;
@@ -117,7 +117,7 @@ TEST_CASE("other anomalies are explained in a sentence") {
         "internal: process 0 read 2 from key \"x\" right after it had written 1 there.");
   CHECK(explain("0 txn r x, w x 1 \n 1 txn r x, w x 2", "cursor-stability") ==
         "lost-update: 2 transactions read null from key \"x\" and then wrote to it, "
-        "without seeing each other's writes: those of process 0, process 1.");
+        "without seeing each other's writes. Clients: process 0, process 1.");
   CHECK(
       explain("0 txn r x 2, w x 1 \n 1 txn r x 1, w x 2", "read-uncommitted") ==
       "cyclic-versions: key \"x\" cannot have had the values [1,2] in any order: each was read by "

@@ -90,7 +90,7 @@ void find_lost_updates(const TxnHistory& history, CheckResult& result) {
     if (txns.size() > max_shown) names += ", ...";
     result.add("lost-update",
                Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
-                        "each other's writes: those of {}.",
+                        "each other's writes. Clients: {}.",
                         txns.size(), history.value_text(version), history.key_text(version),
                         history.write_verb(), names));
   }
@@ -138,7 +138,7 @@ Sentence explain_step(const TxnHistory& history, const VersionOrder& order, cons
     return access + ", which " + to + (step.from == step.to ? " had read before" : " read");
   if (history.has_lists)
     return access + ", after which " + to + " appended " + history.value_text(second);
-  return access + ", which " + to + " replaced by " + history.value_text(second);
+  return access + ", which " + to + " replaced with " + history.value_text(second);
 }
 
 /// Names the transactions T1, T2, ..., starting with the first to complete, and explains each step.

@@ -153,11 +153,9 @@ std::vector<Dependency> short_cycle(const TxnGraph& graph, CycleClass cycle_clas
   return best;
 }
 
-/// Returns the transactions of each cyclic component, unless it has a known cycle of this class.
-std::map<int, std::vector<int>> new_components(const TxnGraph& graph,
-                                               const std::vector<int>& component_of,
-                                               const std::vector<Cycle>& known,
-                                               CycleClass cycle_class) {
+/// Maps each cyclic component to its transactions, unless it has a known cycle of this class.
+auto new_components(const TxnGraph& graph, const std::vector<int>& component_of,
+                    const std::vector<Cycle>& known, CycleClass cycle_class) {
   std::vector<int> sizes(component_of.size());
   for (int state = 0; state < 2 * graph.txn_count; ++state) ++sizes[component_of[state]];
   std::map<int, std::vector<int>> components;

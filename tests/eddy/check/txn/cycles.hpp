@@ -80,7 +80,7 @@ struct TxnGraph {
   bool has_data_edges = false;
   bool has_process_edges = false;
   bool has_realtime_edges = false;
-  /// Transactions on registers that read what they themselves wrote later.
+  /// Transactions on registers that read a value before writing it themselves.
   std::vector<int> self_readers;
   int last_end = -1;  ///< the helper node of the last end_txn()
 

@@ -22,9 +22,9 @@ MicroOp read_list_op(std::set<int>& appended, const Op& op, const Json& json, Tx
   if (json[0] == "append") {
     const int element = history.intern_version(key, value);
     if (op.type == OpType::invoke && !appended.insert(element).second)
-      throw UncheckableHistory(
-          "duplicate-appends",
-          Sentence("{} appended {} to key {}, but it is not unique", client_of(op), value, key));
+      throw UncheckableHistory("duplicate-appends",
+                               Sentence("{} appended {} to key {}, which had already been appended",
+                                        client_of(op), value, key));
     return {.is_write = true, .version = element};
   }
   if (json[0] != "r")
@@ -45,7 +45,8 @@ TxnHistory read_append_txns(const History& history) {
     if (op.type == OpType::ok && op.value.is_null())
       throw UncheckableHistory("null-txn", client_of(op) + " got null instead of a transaction");
   std::set<int> appended;
-  TxnHistory result = read_txns(history, true, std::bind_front(read_list_op, std::ref(appended)));
+  TxnHistory result =
+      read_txns(history, /*has_lists=*/true, std::bind_front(read_list_op, std::ref(appended)));
   for (Txn& txn : result.txns) {
     std::set<int> reads;
     for (const MicroOp& micro_op : txn.completed) {
@@ -167,7 +168,7 @@ class ListChecker {
     // Elle sorts them, and throws if they are not comparable.
     for (const int element : repeated) compare_values(first, history_.value_of(element));
     result_.add("duplicate-elements",
-                Sentence("{}, which has {} more than once, though it was appended once.",
+                Sentence("{}, which contains {} more than once, though it was appended once.",
                          read_text(txn, read), mention_value(first)));
   }
 

@@ -49,7 +49,7 @@ TEST_CASE("results are printed as text or as JSON") {
   eddy.check("-w unique-ids", ids({1, 1}));
   CHECK(eddy.output().starts_with("verdict     INVALID\nwhy         duplicated: process 0 "));
   CHECK(contains(eddy.output(), "\n              - 0.004 s: process 0, generate -> 1\n"));
-  CHECK(eddy.output().ends_with("history     standard input, judged as unique-ids\n"));
+  CHECK(eddy.output().ends_with("history     standard input, checked as unique-ids\n"));
   eddy.check("-w unique-ids --json", ids({1, 1}));
   CHECK(Json::parse(eddy.output())["duplicated-count"] == 1);
 }

@@ -43,7 +43,7 @@ TEST_CASE("the exit status of a test is the verdict") {
 TEST_CASE("bad arguments have a status of their own, and are named") {
   CommandLine eddy;
   const std::pair<std::string, const char*> cases[] = {
-      {"", "a command is missing"},
+      {"", "no command given"},
       {"tets -w echo", "there is no command 'tets'"},
       {"test", "lin-kv needs two clients"},
       {"test -w ecko --simulate", "ecko"},
@@ -56,7 +56,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w echo --seeds 5 --bin " EDDY_BROKEN_NODE, "--simulate"},
       {simulated + "-w echo --time-limt 5", "there is no option --time-limt"},
       {"suite -- --acks local", "takes no arguments after --"},
-      {"explore -w echo --schedule regular --deviations 3", "exclude each other"},
+      {"explore -w echo --schedule regular --deviations 3", "cannot be combined with"},
       {"test -w echo --bin 'python3 x.py'", "put the node's arguments after --"},
       {simulated + "-w echo --rate inf", "--rate"},
       {simulated + "-w echo --test-count 0", "must be from 1 to"},
@@ -71,7 +71,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {simulated + "-w echo --nemesis one-way", "--nemesis one-way cannot take effect"},
       {"explore -w echo --node-count 1 --nemesis partition",
        "--nemesis partition cannot take effect"},
-      {"explore -w echo --operations 2 --script 'n0 echo 1'", "exclude each other"},
+      {"explore -w echo --operations 2 --script 'n0 echo 1'", "cannot be combined with"},
       {simulated + "-w echo --operations 5,5", "--operations"},
       {simulated + "-w echo --consistency-models PRAM", "PRAM"},
       {simulated + "-w echo -- --bug no-such-bug", "no-such-bug"},
@@ -219,7 +219,7 @@ TEST_CASE("text from nodes does not control the terminal") {
   CHECK(eddy.run("test -w echo --node-count 1 --log-stderr --bin ./node") == 255);
   INFO(eddy.output());
   CHECK(contains(eddy.output(), "n0: \\x1b[31mthe cause\\u009b\\u202e\\x9b\xc3\xa9\n"));
-  CHECK(contains(eddy.output(), "the line: a\\x00b"));
+  CHECK(contains(eddy.output(), "offending output: a\\x00b"));
   CHECK_FALSE(contains(eddy.output(), "\x1b"));
   CHECK(contains(latest_results(eddy)["error"], "the cause"));
 }
@@ -269,7 +269,7 @@ TEST_CASE("many seeds can be run, even if each of them ends the process") {
   CHECK(contains(eddy.output(), "10 passed, 0 inconclusive, 0 failed"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 6 --keep-going -- --bug exit") == 1);
   CHECK(contains(eddy.output(), " 0 passed, 0 inconclusive, 6 failed"));
-  CHECK(contains(eddy.output(), "seed 6: the node's program ended the process"));
+  CHECK(contains(eddy.output(), "seed 6: a node called exit("));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --no-shrink -- --bug wrong-echo") == 1);
   CHECK_FALSE(contains(eddy.output(), "smallest"));
 }
@@ -291,7 +291,7 @@ TEST_CASE("a schedule is run in a process of its own") {
 
   const std::string one = "explore -w echo --bin " EDDY_BROKEN_NODE " --script 'n0 echo 1' ";
   CHECK(eddy.run(one + "--schedule regular -- --bug exit") == 1);
-  CHECK(contains(eddy.output(), "ended the process with status 3"));
+  CHECK(contains(eddy.output(), "a node called exit(3)"));
   CHECK(eddy.run(one + "--nemesis loss --schedule 0:lost") == 254);
 }
 

@@ -188,7 +188,7 @@ TEST_CASE("a node that floods the network is a failure, before the memory is ful
       test.n1->send({"n1", "n0", {{"type", "retry"}, {"value", i}}});
   };
   CHECK_THROWS_WITH(flood(),
-                    ContainsSubstring("250001 messages are queued for n0\n  the line: {") &&
+                    ContainsSubstring("250001 messages are queued for n0\n  offending output: {") &&
                         ContainsSubstring("retry"));
 }
 

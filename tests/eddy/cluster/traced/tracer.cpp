@@ -159,7 +159,7 @@ class SpinDetector {
     usage_[thread.tid].busy_waits = true;
     was_stopped_ = true;  // the next process to run has a different CPU clock
     thread.node.add_note(NoteKind::nondeterminism,
-                         "busy-waited, or computed for long, until eddy preempted it");
+                         "was preempted because it busy-waited or computed for a long time");
     thread.make_ready(thread.pacing.preempt(max_pause));
     return {};
   }

@@ -42,8 +42,7 @@ void run_levels(const ExploredTest& test, const ExploreOptions& options, Explora
   std::vector<Schedule> next = {{}};
   while (!next.empty()) {
     const std::vector<Schedule> schedules = std::exchange(next, {});
-    DeviationLevel& level =
-        found.levels.emplace_back(DeviationLevel{found.levels.size(), schedules.size()});
+    auto& level = found.levels.emplace_back(DeviationLevel{found.levels.size(), schedules.size()});
     const bool is_last = level.deviations == options.deviations;
     while (level.run < level.total) {
       const auto job = [&, first = level.run](std::uint64_t i) {
@@ -104,8 +103,8 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
   } catch (const Interrupted&) {
     found.interrupted = true;
   }
-  const std::uint64_t run = found.sum(&DeviationLevel::run),
-                      inconclusive = found.sum(&DeviationLevel::inconclusive);
+  const std::uint64_t run = found.sum(&DeviationLevel::run);
+  const std::uint64_t inconclusive = found.sum(&DeviationLevel::inconclusive);
   const bool is_enough = is_conclusive(SearchKind::exploration, run - inconclusive, inconclusive);
   if (!is_enough || found.levels[0].inconclusive > 0) found.verdict = Verdict::unknown;
   if (found.failure) found.verdict = Verdict::invalid;

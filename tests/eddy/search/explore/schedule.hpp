@@ -39,8 +39,8 @@ FaultKinds explorable_faults();
 std::vector<Deviation> filter_deviations(std::vector<Deviation> deviations,
                                          const FaultKinds& faults);
 
-/// "n1's read to n0 #2 is lost", if `event` is "n1's read to n0 #2". `sees_timers` is false
-/// for processes, which do not report their timers.
+/// "n1's read to n0 #2 is lost", if `event` is "n1's read to n0 #2". `sees_timers` is false for
+/// processes, which do not report their timers.
 std::string describe(Deviation deviation, const std::string& event, const std::string& node,
                      Time fault_time, bool sees_timers);
 

@@ -403,13 +403,13 @@ class ScheduleDriver : public TrialDriver {
   }
 
   void after_delivery(const Message& message) override {
-    if (context_) after_event(message.dest, false);
+    if (context_) after_event(message.dest, /*is_timer=*/false);
   }
 
   void after_timers(const std::string& node) override {
     if (!context_) return;
     timer_first_.erase(node);
-    after_event(node, true);
+    after_event(node, /*is_timer=*/true);
     script_->on_timer();
   }
 

@@ -184,7 +184,7 @@ TEST_CASE("a Go node that busy-waits passes, with a note", "[.slow]") {
   options.availability = 1;
   const TrialResult results = run_trial(options).result;
   CHECK(results.passed());
-  CHECK(results.notes.at(0).starts_with("n0 busy-waited"));
+  CHECK(results.notes.at(0).starts_with("n0 was preempted"));
 }
 
 TEST_CASE("a sweep that passes says if its seeds may not repeat") {

@@ -75,7 +75,7 @@ std::string schema_error(const char* reply, const ReplySchema& schema) {
   port.reply(Json::parse(reply));
   const Request read[] = {{{{"type", "read"}}, schema}};
   std::string found = "no callback";
-  send_setup_requests(port, read, [&](const auto& error) { found = error.value_or(""); });
+  send_setup(port, read, [&](const auto& error) { found = error.value_or(""); });
   return found;
 }
 
@@ -134,7 +134,7 @@ TEST_CASE("a malformed reply is reported with what was expected") {
   CHECK(contains(schema_error(R"({"type":"read_ok","value":"3"})", schema),
                  "field 'value' must be an integer within 64 bits, got "));
   CHECK(contains(schema_error(R"({"type":"read_ok","value":3,"n":1})", schema),
-                 "field 'n' does not belong to read_ok, got "));
+                 "unexpected field 'n' in read_ok, got "));
   CHECK(contains(schema_error(R"({"type":"read_ok","value":3,"msg_id":"1"})", schema),
                  "field 'msg_id' must be an integer, got "));
 }

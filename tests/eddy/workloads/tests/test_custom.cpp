@@ -77,7 +77,7 @@ TEST_CASE("the lines that a program prints are requests") {
   const auto client = workload.client;
   FakePort port;
   port.reply({{"type", "join_ok"}});
-  send_setup_requests(port, workload.set_up, [](const auto& error) { CHECK(!error); });
+  send_setup(port, workload.set_up, [](const auto& error) { CHECK(!error); });
   port.reply({{"type", "add_ok"}, {"in_reply_to", 1}, {"sum", 8}});
   CHECK(run(client, port, add).value == Json{{"to", 3}, {"amount", 5}, {"sum", 8}});
   port.reply({{"type", "read_ok"}});
@@ -118,7 +118,7 @@ TEST_CASE("a program that prints no requests is refused, with the reason") {
   CHECK(contains(error_of("echo '{\"a\": 1}'"), "a request is an object with a `type`"));
   CHECK(contains(error_of("while :; do echo '{\"final\": {\"type\": \"read\"}}'; done"),
                  "no requests for the load in 10001 lines"));
-  CHECK(contains(error_of("tr '\\0' x < /dev/zero"), "prints without newlines"));
+  CHECK(contains(error_of("tr '\\0' x < /dev/zero"), "printed a line longer than 1 MiB"));
 }
 
 TEST_CASE("the lines that a program prints about a history are mistakes") {
