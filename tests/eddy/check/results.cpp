@@ -110,7 +110,9 @@ Results check_history(const Checker& checker, const History& history, const Chec
     of_survivors = history_of_survivors(history);
   const History& guaranteed_history = of_survivors ? *of_survivors : history;
 
-  Results results = {.workload = check(checker, guaranteed_history, options),
+  CheckOptions own_options = options;
+  own_options.checks_every_final_read = !facts.checks_crash_tolerance;  // which also does that
+  Results results = {.workload = check(checker, guaranteed_history, own_options),
                      .other_checks = facts.checks,
                      .stats = operation_stats(checker, history)};
   CheckResult& workload = results.workload;

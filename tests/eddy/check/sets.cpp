@@ -146,24 +146,23 @@ Json worst_of(std::vector<Element> stale) {
   return worst;
 }
 
-/// "c2 of n1 did not read value 0, 10.3 s after n0 had acknowledged it."
-void explain_lost(const Element& element, CheckResult& result) {
+/// "c2 of n1 did not read value 0, 10.300 s after n0 had acknowledged it."
+Sentence explain_absence(const Element& element) {
   const Op& known = *element.known;
   const Op& absent = *element.last_absent;
-  const double delay_s = static_cast<double>(absent.time_ns - known.time_ns) * 1e-9;
   const Sentence proof =
       known.f == "read"
           ? client_of(known) + " had read it."
           : mention(known, known.node.empty() ? "a node" : known.node) + " had acknowledged it.";
-  result.add(finding_kind::lost,
-             Sentence("{} did not read value {}, {:.3g} s after {}", client_of(absent),
-                      mention_value(element.value), delay_s, proof),
-             Symptom::missing_value);
+  return Sentence("{} did not read value {}, {} after {}", client_of(absent),
+                  mention_value(element.value), format_seconds(absent.time_ns - known.time_ns),
+                  proof);
 }
 
 /// `add` names the operation that adds an element. The metrics are those of Jepsen, with latencies
 /// in whole milliseconds.
-CheckResult check_set_full(const History& history, const std::string& add) {
+CheckResult check_set_full(const std::string& add, const History& history,
+                           const CheckOptions& options) {
   CheckResult result;
   std::vector<Element> stable;
   std::vector<Element> stale;
@@ -177,11 +176,18 @@ CheckResult check_set_full(const History& history, const std::string& add) {
     } else if (element.is_lost()) {
       element.latency_ms = latency_ms(element, element.last_present);
       lost.push_back(element);
-      explain_lost(element, result);
+      result.add(finding_kind::lost, explain_absence(element), Symptom::missing_value);
     } else {
       never_read.push_back(element);
     }
   }
+  // An element is stable even if a final read misses it, unless that read began last.
+  const auto is_final = [](const Op* op) { return op && (op->final || op->phase == Phase::final); };
+  const bool checks_final_reads = options.checks_every_final_read && lost.empty();
+  for (const Element& element : stable)
+    if (checks_final_reads && is_final(element.last_absent) && !is_final(element.known))
+      result.add_strict_only("incomplete-final-read", explain_absence(element),
+                             Symptom::missing_value);
 
   result.metrics = {{"attempt-count", stable.size() + lost.size() + never_read.size()},
                     {"stable-count", stable.size()},
@@ -205,7 +211,7 @@ CheckResult check_set_full(const History& history, const std::string& add) {
   return result;
 }
 
-CheckResult check_g_set(const History& history, const CheckOptions&) {
+CheckResult check_g_set(const History& history, const CheckOptions& options) {
   // Maelstrom's checker sorts the elements, and fails if two cannot be ordered, such as 1 and 1.0.
   auto is_less = [](const Json& a, const Json& b) {
     const int order = compare_values(a, b);
@@ -221,7 +227,7 @@ CheckResult check_g_set(const History& history, const CheckOptions&) {
       if (op.f != "add" && op.f != "read") throw OpError(op, "it is neither add nor read");
       if (op.f == "add" && op.type == OpType::invoke) elements.insert(op.value);
     }
-    return check_set_full(history, "add");
+    return check_set_full("add", history, options);
   } catch (const OpError& error) {
     const Op* const op = find_op(history, error.index);
     throw UncheckableHistory("invalid-op", Sentence("the {} by {} has the invalid value {}", op->f,
@@ -265,7 +271,7 @@ std::vector<KeyedElement> set_elements(const Op& op) {
 Checker broadcast_checker() {
   return {.name = "broadcast",
           .operation_names = {"broadcast"},
-          .check = [](const History& ops, const auto&) { return check_set_full(ops, "broadcast"); },
+          .check = std::bind_front(check_set_full, "broadcast"),
           .elements_of = set_elements,
           .check_propagation = check_value_propagation};
 }

@@ -47,7 +47,7 @@ TEST_CASE("a lost element is explained") {
     op.node = "n" + std::to_string(op.process);
   }
   CHECK(first_finding(check(find_checker("g-set"), history)) ==
-        "lost: c2 of n1 did not read value 7, 10.3 s after n0 had acknowledged it.");
+        "lost: c2 of n1 did not read value 7, 10.301 s after n0 had acknowledged it.");
 }
 
 TEST_CASE("the latest of two reads is the one that began later") {

@@ -60,7 +60,7 @@ TEST_CASE("an explanation has the operations, and the faults of their nodes") {
   script.at_ms(3000).fault("start").at_ms(4000).fault("stop-partition");
   const Explanation found = Recorded("broadcast", read_nothing(script)).check().explanations.at(0);
   CHECK(found.kind == "lost");
-  CHECK(found.text == "c1 of n0 did not read value 7, 7.8 s after n1 had acknowledged it.");
+  CHECK(found.text == "c1 of n0 did not read value 7, 7.799 s after n1 had acknowledged it.");
   CHECK(found.op_indices == std::vector<std::int64_t>{6, 2});
   CHECK(found.nodes == Texts{"n0", "n1"});
   CHECK(found.evidence ==
@@ -124,6 +124,20 @@ TEST_CASE("what silenced a node comes before what was lost") {
   CHECK(contains(results.why(), "n1 replied to c9 too late."));
   test.history = broadcast({}, 100, 1, 7).at_ms(900).read(0, {7}).history();
   CHECK(test.check().passed());
+}
+
+TEST_CASE("in a strict test, the final read of every node must have every value") {
+  for (const auto& [workload, add] : {std::pair("broadcast", "broadcast"), {"g-set", "add"}}) {
+    Script script = Script().invoke(1, add, 7).ok(1).at_ms(11'000);
+    Recorded test(workload, script.read(0, Json::array()).read(1, {7}));
+    test.options.faults = {FaultKind::loss};  // so that propagation is not checked
+    for (Op& op : test.history) op.phase = op.index < 2 ? Phase::main : Phase::final;
+    CHECK(test.check().passed());
+    test.options.strict = true;
+    CHECK(test.check().first_anomaly() == "incomplete-final-read");
+    test.history[2].phase = test.history[3].phase = Phase::main;  // now it is merely stale
+    CHECK(test.check().passed());
+  }
 }
 
 TEST_CASE("a valid test says if a reply matched no request") {
