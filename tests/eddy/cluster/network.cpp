@@ -64,6 +64,7 @@ void Network::send(Message sent) {
       .message = std::make_shared<const Message>(std::move(sent))};
   const Message& message = *envelope.message;
   report(NetworkEvent::Kind::sent, envelope);
+  if (envelope.between_nodes) traffic_.uses_node_links = true;
   if (to == Role::service) traffic_.uses_services = true;
   if (involves_client) {
     ++traffic_.client_messages;

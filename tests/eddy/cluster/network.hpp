@@ -26,6 +26,7 @@ struct Traffic {
   std::uint64_t client_messages = 0;
   std::uint64_t server_messages = 0;
   std::uint64_t server_bytes = 0;   ///< total size of server bodies, as compact JSON
+  bool uses_node_links = false;     ///< whether any message was sent from node to node
   bool uses_services = false;       ///< whether any request was sent to a service
   std::size_t operation_count = 0;  ///< client operations; set by the caller
 

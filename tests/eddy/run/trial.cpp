@@ -120,7 +120,9 @@ Strings notes_on_trial(const Trial& trial, const Results& results) {
 
 FaultCounts count_effective_faults(const Trial& trial) {
   FaultCounts counts;
-  for (const FaultSpan& span : effective_faults(trial)) ++counts[span.spec->kind];
+  for (const FaultSpan& span : effective_faults(trial))
+    if (trial.traffic.uses_node_links || !span.spec->has(FaultSpec::between_nodes))
+      ++counts[span.spec->kind];
   return counts;
 }
 

@@ -68,7 +68,7 @@ struct Trial {
   std::set<std::int64_t> mentioned_ops() const;
 };
 
-/// How often each fault affected a node or a message.
+/// How often each fault was injected while there were nodes or traffic for it to act on.
 using FaultCounts = std::map<FaultKind, std::uint64_t>;
 FaultCounts count_effective_faults(const Trial& trial);
 

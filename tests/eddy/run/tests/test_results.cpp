@@ -31,6 +31,7 @@ struct Recorded : Trial {
     main_phase_duration = 1s;
     quiescent = true;
     traffic.server_messages = 1;
+    traffic.uses_node_links = true;
   }
 
   TrialResult check() {
@@ -282,6 +283,13 @@ TEST_CASE("a test is inconclusive only if faults explain the operations that fai
   CHECK_FALSE(is_inconclusive(Script(), 2000));
   CHECK_FALSE(is_inconclusive(partition({{"cut", Json::array()}}), 2000));
   CHECK_FALSE(is_inconclusive(partition(n1_alone), 11'000));
+}
+
+TEST_CASE("a partition does nothing to nodes that talk only to services") {
+  Recorded test("broadcast", Script().fault("start-partition", n1_alone));
+  CHECK(count_effective_faults(test).size() == 1);
+  test.traffic.uses_node_links = false;
+  CHECK(count_effective_faults(test).empty());
 }
 
 TEST_CASE("empty polls of a key are inconclusive only if no send to it was acknowledged") {
