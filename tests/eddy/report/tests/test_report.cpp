@@ -132,13 +132,14 @@ TEST_CASE("a report contains the files of its directory") {
 }
 
 TEST_CASE("a report leaves long values out, but not those of findings") {
-  const std::string list = '"' + std::string(20'000, 'x') + '"';
-  const auto read = [&](int index) {
-    return R"({"index":)" + std::to_string(index) + R"(,"value":)" + list + "}\n";
-  };
-  const Json results = {{"explanations", {{{"op-indices", {5}}}}}};
-  CHECK(history_for_page(read(4) + read(5), results) ==
-        "{\"index\":4,\"value\":\"(20022 bytes)\"}\n" + read(5));
+  const Json value = std::string(20'000, 'x');
+  const std::string history = to_jsonl(Script().read(0, value).read(0, value).history());
+  for (const int named : {2, 3}) {  // the second read's invocation or completion
+    const Json results = {{"explanations", {{{"op-indices", {named}}}}}};
+    const History shown = read_history(history_for_page(history, results));
+    CHECK(shown.at(1).value == fmt::format("({} bytes)", split(history, '\n').at(1).size()));
+    CHECK(shown.at(3).value == value);
+  }
 }
 
 TEST_CASE("the messages tell why a node lacks a value") {
