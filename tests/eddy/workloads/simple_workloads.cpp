@@ -161,7 +161,8 @@ Workload make_counter(Invocation (*next)(int, Random&), const WorkloadOptions& o
   Workload workload = {.next = next,
                        .client = add_client("delta", json_type::integer),
                        .next_final = each_worker({{.f = "read", .final = true}})};
-  if (options.strict) use_large_deltas(workload);
+  // If a crash may lose acknowledged adds, too many of them become uncertain afterwards.
+  if (options.strict && !options.crashes_may_lose_writes) use_large_deltas(workload);
   return workload;
 }
 

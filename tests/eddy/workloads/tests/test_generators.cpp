@@ -180,6 +180,13 @@ TEST_CASE("--key-count sets the number of keys in use, 10 by default") {
   }
 }
 
+TEST_CASE("deltas stay small if crashes may lose acknowledged adds") {
+  WorkloadOptions options = three_nodes;
+  options.strict = options.crashes_may_lose_writes = true;
+  const auto is_small = [](const Invocation& i) { return i.f == "read" || i.value < 5; };
+  CHECK(std::ranges::all_of(draw("g-counter", 5, options), is_small));
+}
+
 TEST_CASE("each key of a pool is twice as likely as the one before it") {
   Random random(2);
   KeyPool pool(4, draws);
