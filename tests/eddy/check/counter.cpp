@@ -67,8 +67,7 @@ std::vector<Range> acceptable_sums(const History& history) {
       else
         sums.back().high = std::max(sums.back().high, range.high);
     if (sums.size() > max_ranges)
-      throw UncheckableHistory("too-many-acceptable-sums",
-                               "the adds with unknown outcomes allow too many different sums");
+      throw CheckerFailure("the adds with unknown outcomes allow too many different sums.");
   }
   return sums;
 }

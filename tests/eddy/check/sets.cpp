@@ -224,7 +224,9 @@ CheckResult check_g_set(const History& history, const CheckOptions& options) {
     std::set<Json, decltype(is_less)> elements(is_less);
     for (const Op& op : history) {
       if (op.process == nemesis_process) continue;
-      if (op.f != "add" && op.f != "read") throw OpError(op, "it is neither add nor read");
+      if (op.f != "add" && op.f != "read")
+        throw UncheckableHistory(
+            "invalid-op", Sentence("the {} by {} is neither add nor read", op.f, client_of(op)));
       if (op.f == "add" && op.type == OpType::invoke) elements.insert(op.value);
     }
     return check_set_full("add", history, options);

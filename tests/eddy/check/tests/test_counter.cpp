@@ -78,7 +78,9 @@ TEST_CASE("with too many possible sums the verdict is unknown") {
   Script script;
   std::int64_t delta = 1;
   for (int i = 0; i < 39; ++i, delta *= 3) script.invoke(i, "add", delta).info(i);
-  CHECK(error_of(script, 2) == "too-many-acceptable-sums");
+  const CheckResult result = check(find_checker("pn-counter"), script.history());
+  CHECK(result.verdict() == Verdict::unknown);
+  CHECK(first_finding(result).ends_with("allow too many different sums."));
 }
 
 TEST_CASE("a wrong sum is explained") {
