@@ -44,11 +44,13 @@ int check_command(const Arguments& args) {
   const auto given = args.parse(
       {test_flags(test, {"workload", "consistency-models", "strict"}), {json_flag}}, &file);
 
-  const Checker& checker = find_workload(test.workload).checker;
+  const WorkloadSpec& spec = find_workload(test.workload);
+  const Checker& checker = spec.checker;
   file = find_history(file);
   const std::string name = file == "-" ? "standard input" : file;
   try {
-    if (!given.contains("consistency-models") && file != "-")
+    const bool is_saved_test = std::filesystem::path(file).stem() == "history";
+    if (!given.contains("consistency-models") && spec.has_transactions && is_saved_test)
       test.consistency_models = read_models(std::filesystem::path(file).parent_path());
     const History history = read_file_or_input(file);
     require_workload(checker, history);

@@ -88,6 +88,15 @@ TEST_CASE("the directory of a test is judged by the test's consistency models") 
   CHECK(eddy.run("check -w txn-rw-register --consistency-models strict-serializable .") == 1);
 }
 
+TEST_CASE("an unrelated results.json does not affect a check") {
+  CommandLine eddy;
+  eddy.write("results.json", "");
+  eddy.write("history.jsonl", ids({1, 2}));
+  eddy.write("other.edn", stale_read);
+  CHECK(eddy.run("check -w unique-ids history.jsonl") == 0);
+  CHECK(eddy.run("check -w txn-rw-register other.edn") == 1);
+}
+
 TEST_CASE("input that is no history is refused with its place") {
   CheckCommand eddy;
   const auto error = [&](const std::string& arguments, const std::string& input) {

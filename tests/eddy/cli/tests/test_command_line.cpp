@@ -141,7 +141,7 @@ TEST_CASE("a damaged results.json is named") {
   REQUIRE(eddy.run(simulated + "-w echo") == 0);
   for (const char* text : {"{\"valid\": tr", "[]"}) {
     eddy.write("store/latest/results.json", text);
-    for (const char* command : {"report", "check -w echo store/latest"}) {
+    for (const char* command : {"report", "check -w txn-rw-register store/latest"}) {
       CHECK(eddy.run(command) == 254);
       CHECK(contains(eddy.output(), "store/latest/results.json is damaged"));
     }
