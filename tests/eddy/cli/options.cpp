@@ -107,6 +107,7 @@ Json to_json(Test test) {
   for (const Flag& flag : test_flags(test.options))
     if (Json value = flag.value(); !value.is_null()) json[flag.name] = std::move(value);
   json["workload"] = test.spec->checker.name;
+  if (test.spec->checker.is_custom) json["custom"] = true;
   json["bin"] = test.program;
   json["concurrency"] = test.worker_count;
   json["nodes"] = test.nodes;

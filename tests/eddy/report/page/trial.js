@@ -33,9 +33,10 @@ const WORKLOADS = {
 export function buildTrial({results, history, faults, messageLines, links}) {
   const options = results.options ?? {}, nodeCount = options["node-count"] || 1;
   const name = options.workload ?? "";
+  const description = options.custom ? {} : WORKLOADS[name];
   const trial = {
     results, options, links, messageLines,
-    workload: {name, valueName: "", formats: {}, charts: [], hasLogs: false, ...WORKLOADS[name]},
+    workload: {name, valueName: "", formats: {}, charts: [], hasLogs: false, ...description},
     nodes: options.nodes ?? Array.from({length: nodeCount}, (_, i) => "n" + i),
     workerCount: options.concurrency || nodeCount,
   };
@@ -189,7 +190,7 @@ function buildMessageTable(trial, lines) {
     const isClient = kinds.includes("client") || kinds.includes("setup");
     const category = isClient ? CLIENT : kinds.includes("service") ? SERVICE : NODE;
     table.category[row] = category;
-    table.style[row] = state !== DELIVERED ? LOST_STYLE : isDuplicate ? DUPLICATE_STYLE : category;
+    table.style[row] = state === LOST ? LOST_STYLE : isDuplicate ? DUPLICATE_STYLE : category;
     table.state[row] = state;
     table.isDuplicate[row] = isDuplicate;
     table.line[row] = line;
