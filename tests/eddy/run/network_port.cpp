@@ -21,6 +21,7 @@ NetworkPort::~NetworkPort() {
 }
 
 void NetworkPort::rpc(Json body, std::function<void(RpcResult)> callback) {
+  uncorrelated_reply_.clear();
   const std::int64_t msg_id = ++last_msg_id_;
   const TimerId timeout = loop_.after(reply_timeout_, [this, msg_id] {
     const std::string& type = calls_.at(msg_id).type;

@@ -83,6 +83,15 @@ TEST_CASE("a second reply to an earlier request is not blamed for a timeout") {
   CHECK(client.port->uncorrelated_reply().empty());
 }
 
+TEST_CASE("a wrong reply to an earlier request is not blamed for a timeout") {
+  WaitingClient client;
+  client.reply(Json::object());
+  client.run_for(5s);
+  client.port->rpc({{"type", "echo"}}, [](const RpcResult&) {});
+  client.run_for(6s);
+  CHECK(client.port->uncorrelated_reply().empty());
+}
+
 TEST_CASE("an error with a malformed code is indefinite") {
   WaitingClient client;
   client.reply({{"type", "error"}, {"in_reply_to", 1}, {"code", "busy"}});
