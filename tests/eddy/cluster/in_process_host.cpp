@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <system_error>
 #include <utility>
 
 #include "glomers/ensure.hpp"
@@ -19,6 +20,8 @@ void InProcessHost::start() {
       .log_sink = [this](const std::string& line) { log_.write(line + '\n'); }});
   try {
     install_(*node_);
+  } catch (const std::system_error&) {
+    throw;  // the machine failed, not the node
   } catch (const std::exception& error) {
     fail(FailureKind::broken_start, std::string("did not start: ") + error.what());
   }

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <sstream>
+#include <system_error>
 
 #include "glomers/node.hpp"
 #include "glomers/version.hpp"
@@ -45,11 +46,12 @@ std::shared_ptr<void> load_copy(const std::string& contents) {
   const TemporaryDirectory directory;
   const std::string file = directory.path() / fmt::format("module-{}.so", ++copies);
   std::ofstream(file, std::ios::binary) << contents;
-  if (fs::file_size(file) != contents.size()) throw std::runtime_error("cannot write " + file);
+  if (fs::file_size(file) != contents.size()) throw_errno("cannot write " + file);
   void* const library = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library) return {library, dlclose};
-  throw std::runtime_error(fmt::format(
-      "cannot load a copy of its module: {}. Set TMPDIR to another directory", dlerror()));
+  throw std::system_error(
+      std::make_error_code(std::errc::not_supported),
+      fmt::format("cannot load a copy of the module ({}; try another TMPDIR)", dlerror()));
 }
 
 /// Installs an application on a node, so that it shares no state with other nodes.
