@@ -12,13 +12,17 @@ namespace {
 
 /// Returns the workload's script generator, or else one that draws from its usual load. That one
 /// assumes that every operation writes, except for the kind that the final phase uses.
-ScriptGenerator make_script_generator(const Test& test, Random& final_random) {
+ScriptGenerator make_script_generator(const Test& test, std::size_t count, Random& final_random) {
   if (test.spec->script_generator) return test.spec->script_generator;
-  const Workload workload = test.spec->make(test.workload_options());
+  constexpr std::size_t max_redraws = 20;  // to find a write
+  WorkloadOptions options = test.workload_options();
+  options.max_operations = std::max(options.max_operations, count * (1 + max_redraws));
+  const Workload workload = test.spec->make(options);
   const auto step = workload.next_final ? workload.next_final(0, final_random) : std::nullopt;
   return [workload, read = step ? step->invocation.f : ""](const ScriptTurn& turn, Random& random) {
     Invocation drawn = workload.next(turn.worker, random);
-    for (int tries = 20; tries > 0 && turn.writes && !drawn.f.empty() && drawn.f == read; --tries)
+    for (std::size_t i = 0; i < max_redraws && turn.writes && !drawn.f.empty() && drawn.f == read;
+         ++i)
       drawn = workload.next(turn.worker, random);
     return drawn;
   };
@@ -98,7 +102,7 @@ ScriptedOperation parse_operation(const Test& test, const std::string& text, Tur
 ClientScript generate_script(const Test& test, std::size_t count) {
   const auto workers = static_cast<std::size_t>(test.worker_count);
   Random random(test.options.seed);
-  const ScriptGenerator generate = make_script_generator(test, random);
+  const ScriptGenerator generate = make_script_generator(test, count, random);
   ClientScript script;
   for (std::size_t i = 0; i < count; ++i) {
     const bool is_last_read = test.spec->script_ends_with_read && i + 1 == count;
@@ -158,7 +162,9 @@ std::string to_string(const Test& test, const ClientScript& script) {
     std::string step = test.nodes[node];
     if (client != default_client(test, turns[node]++)) step += fmt::format("/{}", client);
     step += ' ' + invocation.f;
-    steps.push_back(invocation.value.is_null() ? step : step + ' ' + dump_json(invocation.value));
+    // A semicolon in a JSON string would end the step.
+    const std::string value = join(split(dump_json(invocation.value), ';'), "\\u003b");
+    steps.push_back(invocation.value.is_null() ? step : step + ' ' + value);
   }
   return join(steps, "; ");
 }

@@ -83,6 +83,8 @@ TEST_CASE("schedules and scripts are written and read") {
   const std::string text = "n0 broadcast 1; wait 3000; n1 read";
   const ExploredTest test = tiny("broadcast", text, 2, {});
   CHECK(to_string(test, test.script) == text);
+  const std::string semicolon = R"(n0 broadcast "a\u003bb")";
+  CHECK(to_string(test, parse_script(test, semicolon)) == semicolon);
   for (const char* wrong : {"", "n7 read", "n0", "n0 broadcast {", "wait long; n0 read"})
     CHECK_THROWS_AS(parse_script(test, wrong), UsageError);
   TestOptions one_client = test.options;
