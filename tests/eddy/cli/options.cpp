@@ -15,7 +15,7 @@ std::vector<Flag> test_flags(TestOptions& test) {
        .help = "one of " + join(workload_names(), ", ") + "; or the path of a custom workload",
        .letter = 'w'},
       {"bin", "PROGRAM", &test.bin,
-       "program to test (with --simulate, defaults to the bundled solution)"},
+       "program to test (default in virtual time: the bundled solution)"},
       {"simulate", "", &test.simulate, "run the nodes in virtual time"},
       {"node-count", "N", &test.node_count, "number of nodes: n0, n1, ...", 1, 10'000},
       {"nodes", "NAME,...", &test.node_names, "names of the nodes"},
