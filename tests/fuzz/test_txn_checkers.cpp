@@ -72,7 +72,7 @@ class ReferenceChecker {
   bool breaks(const ConsistencyModel& model) const {
     for (std::size_t start = 0; start < txns_.size(); ++start) {
       if (has_cycle(model.forbidden_cycles, {start}, {})) return true;
-      // Behaviour inherited from Elle: see maelstrom-compatibility.md.
+      // Behaviour inherited from Elle: see workloads.md.
       const bool reads_own_write =
           !has_lists_ && txns_[start].ok() && intersect(txns_[start].reads, txns_[start].writes);
       if (reads_own_write && model.forbidden_cycles.phenomenon >= Phenomenon::g1c &&
