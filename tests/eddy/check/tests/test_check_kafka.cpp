@@ -45,14 +45,14 @@ CheckResult check_log(const std::string& text) {
 }
 
 const std::string sent = "0 send 0 1; 0 send 1 2; 0 send 2 3;";  ///< three messages
-const std::string all = " 0 1 1 2 2 3";
+const std::string whole_log = " 0 1 1 2 2 3";
 
 }  // namespace
 
 TEST_CASE("kafka's checker finds each of Maelstrom's errors") {
   using Errors = std::map<std::string, int>;
   const std::vector<std::pair<std::string, Errors>> cases = {
-      {sent + "1 poll" + all, {}},
+      {sent + "1 poll" + whole_log, {}},
       {sent + "1 poll 0 1; 1 poll 1 2 2 3", {}},
       {"0 send 0 1; 0 send 900 2; 1 poll 0 1 900 2", {}},
       {"0 fail 0 1; 1 poll 0 1; 2 poll 0 1", {{"G1a", 2}}},
@@ -61,10 +61,10 @@ TEST_CASE("kafka's checker finds each of Maelstrom's errors") {
       {"0 send 0 1; 1 poll 0 1 1 1", {{"duplicate", 1}, {"int-nonmonotonic-poll", 1}}},
       {"0 send 0 1; 1 send 0 2; 2 poll 0 1",
        {{"inconsistent-offsets", 1}, {"lost-write", 1}, {"unseen", 1}}},
-      {sent + "1 poll 0 1 2 3; 2 poll" + all, {{"int-poll-skip", 1}}},
-      {sent + "1 poll" + all + "; 2 poll 1 2 0 1", {{"int-nonmonotonic-poll", 1}}},
-      {sent + "2 poll" + all + "; 1 poll 0 1; 1 poll 2 3", {{"poll-skip", 1}}},
-      {sent + "1 poll" + all + "; 1 assign; 1 poll" + all, {{"nonmonotonic-poll", 1}}},
+      {sent + "1 poll 0 1 2 3; 2 poll" + whole_log, {{"int-poll-skip", 1}}},
+      {sent + "1 poll" + whole_log + "; 2 poll 1 2 0 1", {{"int-nonmonotonic-poll", 1}}},
+      {sent + "2 poll" + whole_log + "; 1 poll 0 1; 1 poll 2 3", {{"poll-skip", 1}}},
+      {sent + "1 poll" + whole_log + "; 1 assign; 1 poll" + whole_log, {{"nonmonotonic-poll", 1}}},
       {"0 send 5 1; 0 send 3 2; 1 poll 3 2 5 1", {{"nonmonotonic-send", 1}}},
       {"0 send 2 1 0 2; 1 send 1 3; 2 poll 0 2 1 3 2 1", {{"int-nonmonotonic-send", 1}}},
       {"0 send 0 1 2 2; 1 send 1 3; 2 poll 0 1 1 3 2 2", {{"int-send-skip", 1}}},
@@ -88,7 +88,7 @@ TEST_CASE("kafka's checker finds each of Maelstrom's errors") {
 
 TEST_CASE("kafka's errors are explained") {
   CHECK(
-      first_finding(check_log(sent + "1 poll" + all + "; 1 poll 2 3")) ==
+      first_finding(check_log(sent + "1 poll" + whole_log + "; 1 poll 2 3")) ==
       "nonmonotonic-poll: process 1 polled message 3 of key k (offset 2) right after 3 (offset 2), "
       "but offsets must increase.");
   CHECK(first_finding(check_log("1 poll 0 1; 0 send 0 1")) ==
@@ -114,7 +114,7 @@ TEST_CASE("what Maelstrom's checker for kafka overlooks is strict-only") {
   CHECK(overlooked("0 send 0 1; 1 poll -1 1 0 1") == Kinds{"negative-offset"});
 
   // The last operation is an assign, whose reply has the committed offsets.
-  const std::string polled = sent + "1 poll" + all;
+  const std::string polled = sent + "1 poll" + whole_log;
   CHECK(overlooked(polled + "; 1 assign", {{"k", 2}}) == Kinds{});
   CHECK(overlooked(polled + "; 1 assign", {{"k", 0}}) == Kinds{});  // another client's, perhaps
   CHECK(overlooked(polled + "; 3 assign", {{"k", 3}}) == Kinds{"never-committed"});
