@@ -46,10 +46,13 @@ CheckResult check_some_succeed(const History& history, const StatsByOperation& s
 
 /// Reports nodes whose final state is unknown, because they completed no operation that is marked
 /// as final or was invoked after `settled`.
-void check_nodes_recover(const History& history, Time settled, CheckResult& result) {
+void check_nodes_recover(const Checker& checker, const History& history, Time settled,
+                         CheckResult& result) {
   std::map<std::string, std::vector<const Op*>> final_ops;  // by node
-  for (const auto& [invocation, op] : completed_operations(history))
+  for (const auto& [invocation, op] : completed_operations(history)) {
+    if (contains(checker.client_operations, op.f)) continue;
     if (invocation.final || invocation.time_ns > settled.count()) final_ops[op.node].push_back(&op);
+  }
   const auto is_answer = [](auto op) { return op->type == OpType::ok || op->is_missing_key(); };
   for (const auto& [node, ops] : final_ops) {
     if (std::ranges::any_of(ops, is_answer)) continue;
@@ -117,7 +120,7 @@ Results check_history(const Checker& checker, const History& history, const Chec
                      .stats = operation_stats(checker, history)};
   CheckResult& workload = results.workload;
   if (trial || strict) {
-    check_nodes_recover(history, facts.settled, workload);
+    check_nodes_recover(checker, history, facts.settled, workload);
     results.other_checks[stats_check] = check_some_succeed(history, results.stats);
     results.other_checks["malformed-replies"] = check_reply_format(history);
   }

@@ -92,6 +92,9 @@ TEST_CASE("a strict test does not pass nodes that stop replying, or ids that a c
       node;
   CHECK(eddy.run(test + " -w broadcast -- only-n0") == 1);
   CHECK(contains(eddy.output(), "no-final-read"));
+  // Kafka's final `assign` succeeds without a message to the node.
+  CHECK(eddy.run(test + " -w kafka -- only-n0") == 1);
+  CHECK(contains(eddy.output(), "no-final-read"));
   // A history does not name the nodes, so here all of them are silent.
   eddy.run("test --simulate -w broadcast --nodes n1 --time-limit 1 --no-shrink --bin " + node +
            " -- only-n0");
