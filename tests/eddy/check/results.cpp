@@ -19,7 +19,8 @@ bool is_refusal(const Op& op) {
 void promote_strict_findings(CheckResult& result) {
   for (auto& [kind, findings] : result.findings)
     for (Finding& finding : findings)
-      if (finding.is_strict_only()) finding.severity = Severity::invalid;
+      if (finding.is_strict_only())  // a kind that ends in -unknown could not be checked
+        finding.severity = kind.ends_with("-unknown") ? Severity::unknown : Severity::invalid;
 }
 
 CheckResult check_reply_format(const History& history) {
