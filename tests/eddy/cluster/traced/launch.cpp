@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <sstream>
@@ -269,8 +270,10 @@ void install_syscall_filter(bool has_disk) {
   end(SECCOMP_RET_ALLOW);
   const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
   if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
-    throw_errno("seccomp");
+      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0) {
+    std::perror("eddy: cannot install a seccomp filter");
+    _exit(127);  // an exception would unwind eddy's stack in this forked process
+  }
 }
 
 }  // namespace
