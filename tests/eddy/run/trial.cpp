@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "tests/eddy/cluster/os.hpp"
+
 namespace eddy {
 namespace {
 
@@ -151,7 +153,8 @@ TrialResult check_trial(const Trial& trial) {
 
 TrialResult result_of_error(const Test& test, const std::exception& error) {
   TrialResult result;
-  result.verdict = Verdict::invalid;
+  const bool was_interrupted = dynamic_cast<const Interrupted*>(&error) != nullptr;
+  result.verdict = was_interrupted ? Verdict::unknown : Verdict::invalid;
   result.error = error.what();
   result.notes = option_notes(test);
   if (const auto* const failure = dynamic_cast<const NodeFailure*>(&error)) {

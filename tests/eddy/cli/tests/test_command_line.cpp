@@ -207,6 +207,7 @@ TEST_CASE("a signal ends a test, and what happened until then is stored") {
                    "timeout --preserve-status --foreground -s " + signal + " 2 ") == 130);
     CHECK(contains(eddy.output(), "interrupted"));
     CHECK_FALSE(latest_history(eddy).empty());
+    CHECK(latest_results(eddy)["valid"] == "unknown");
   }
 }
 
