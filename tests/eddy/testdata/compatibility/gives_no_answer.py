@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """gives_no_answer.py HOW: nodes whose mistakes leave little in a history.
 
-only-n0   broadcast: the other nodes ignore all requests
+only-n0   broadcast, kafka: the other nodes ignore all requests
 wedge     unique-ids: ignores all requests after a restart
 reset     unique-ids: counts from 0 again after a restart
 """
@@ -10,6 +10,7 @@ import os
 import sys
 
 how, count = sys.argv[1], 0
+logs = {}
 has_restarted = os.path.exists("started")
 open("started", "w").close()
 
@@ -28,4 +29,12 @@ for line in sys.stdin:
             print(body["message"], file=file)
     elif body["type"] == "read":
         reply["messages"] = [int(value) for value in open("values")] if os.path.exists("values") else []
+    elif body["type"] == "send":
+        log = logs.setdefault(body["key"], [])
+        reply["offset"] = len(log)
+        log.append([len(log), body["msg"]])
+    elif body["type"] == "poll":
+        reply["msgs"] = {key: logs.get(key, [])[start:] for key, start in body["offsets"].items()}
+    elif body["type"] == "list_committed_offsets":
+        reply["offsets"] = {}
     print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
