@@ -28,10 +28,10 @@ for name in "$@"; do
   "$prefix/bin/cmake" --build "build-newest-$name" --target common/include/glomers/version.hpp eddy_report_page eddy_commit \
     json_header json_header_for_tests
   python3 - "build-newest-$name/compile_commands.json" <<'END'
-import concurrent.futures, json, os, subprocess, sys
+import concurrent.futures, json, os, re, subprocess, sys
 
-# The mutants are generated from sources that are checked already.
-units = [unit for unit in json.load(open(sys.argv[1])) if "/mutant_" not in unit["file"]]
+# The mutants are generated from sources that are checked already. The precompiled headers are built.
+units = [unit for unit in json.load(open(sys.argv[1])) if not re.search("/mutant_|/cmake_pch", unit["file"])]
 check = lambda unit: subprocess.call(unit["command"].replace(" -c ", " -fsyntax-only "), shell=True, cwd=unit["directory"])
 with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
     failed = sum(status != 0 for status in pool.map(check, units))
