@@ -135,7 +135,7 @@ class Network {
   void end_stall();
 
   /// Seeds the next client request. From then on, each message is seeded from the last message that
-  /// its sender received, so removing one request does not change the delays of others.
+  /// its sender received, so removing one request rarely changes the delays of others.
   void reseed(Random random);
 
   void set_latency(Latency latency) { options_.latency = latency; }
