@@ -48,10 +48,10 @@ class Twins {
     if (!body.contains("in_reply_to")) body["msg_id"] = ++last_msg_id_;
     first_.node.deliver(src, body);
     std::vector<Message> output = first_.take_output();
-    const auto is_refusal = [&](const Message& reply) {
+    const auto is_rejection = [&](const Message& reply) {
       return reply.in_reply_to() == last_msg_id_ && reply.type() == "error";
     };
-    const auto refusal = std::find_if(output.begin(), output.end(), is_refusal);
+    const auto refusal = std::find_if(output.begin(), output.end(), is_rejection);
     if (refusal != output.end()) {
       const RpcError error = RpcError::from_body(refusal->body);
       ensure(error.definite(), "a node foresees every mistake", error.what());

@@ -76,7 +76,7 @@ class ReferenceChecker {
       const bool reads_own_write =
           !has_lists_ && txns_[start].ok() && intersect(txns_[start].reads, txns_[start].writes);
       if (reads_own_write && model.forbidden_cycles.phenomenon >= Phenomenon::g1c &&
-          has_cycle({Phenomenon::g2, model.forbidden_cycles.order}, {start}, {}))
+          has_cycle({Phenomenon::g2, model.forbidden_cycles.extra_edges}, {start}, {}))
         return true;
     }
     return model.forbids_causality && !(has_lists_ ? has_causal_lists() : has_causal_registers());
@@ -161,8 +161,9 @@ class ReferenceChecker {
     for (const PlainTxn* txn : {&a, &b})
       if (!txn->ok() && !(has_lists_ && txn->result == OpType::info)) return Edge::none;
     const bool is_before = a.ok() && a.end < b.begin;
-    if ((kind.order == ExtraEdges::realtime && is_before) ||
-        (kind.order == ExtraEdges::process && is_before && b.ok() && a.process == b.process) ||
+    if ((kind.extra_edges == ExtraEdges::realtime && is_before) ||
+        (kind.extra_edges == ExtraEdges::process && is_before && b.ok() &&
+         a.process == b.process) ||
         some_follows(a.writes, b.writes) ||
         (kind.phenomenon >= Phenomenon::g1c && intersect(a.writes, b.reads)))
       return Edge::other;

@@ -87,7 +87,7 @@ int compare_values(const Json& a, const Json& b) {
   if (is_integer(a) && is_integer(b) && (is_long_integer(a) || is_long_integer(b)))
     return compare_integers(a, b);
   const bool same_type = (a.is_number() && b.is_number()) ||
-                         (is_real_string(a) && is_real_string(b)) ||
+                         (is_json_string(a) && is_json_string(b)) ||
                          (a.is_boolean() && b.is_boolean());
   if (!same_type)
     throw UncheckableHistory("not-comparable", Sentence("{} and {} cannot be compared", a, b));

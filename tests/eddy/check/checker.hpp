@@ -36,8 +36,8 @@ struct NetworkInfo {
   Time latency{0};  ///< the mean latency of a message
 };
 
-/// The operations of a test with crashes, grouped for Checker::check_after_crashes.
-struct CrashHistory {
+/// The operations of a test with crashes, grouped for Checker::check_final_state.
+struct OperationsByPhase {
   std::vector<Operation> main_phase;  ///< its successful operations, by completion
   std::map<std::string, std::vector<const Op*>> by_node;  ///< successful final operations
   std::vector<const Op*> failed;                          ///< unsuccessful final operations
@@ -74,7 +74,7 @@ struct Checker {
   std::vector<KeyedElement> (*elements_of)(const Op&) = nullptr;
 
   /// Reports data that was lost in crashes, for workloads without `elements_of`.
-  void (*check_after_crashes)(const CrashHistory&, CheckResult&) = nullptr;
+  void (*check_final_state)(const OperationsByPhase&, CheckResult&) = nullptr;
 
   /// Checks how soon acknowledged writes became visible. Requires that partitions were the only
   /// faults, because a history does not record which links other faults affected.
@@ -83,7 +83,7 @@ struct Checker {
   bool is_custom = false;  ///< true for a user's own workload
 
   /// Whether nodes must share and keep data. False for echo and unique-ids.
-  bool stores_data() const { return is_custom || elements_of || check_after_crashes; }
+  bool stores_data() const { return is_custom || elements_of || check_final_state; }
 };
 
 /// Returns the names of the built-in workloads.

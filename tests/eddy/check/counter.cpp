@@ -170,7 +170,7 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
 }
 
 /// The final reads of a counter must be equal.
-void check_final_sums(const CrashHistory& history, CheckResult& result) {
+void check_final_sums(const OperationsByPhase& history, CheckResult& result) {
   for (const auto& [node, ops] : history.by_node) {
     const Op& read = *ops.back();
     const Op& first = *history.by_node.begin()->second.back();
@@ -181,7 +181,7 @@ void check_final_sums(const CrashHistory& history, CheckResult& result) {
 }
 
 /// If the counter only grows, its final reads must also be at least as high as every earlier read.
-void check_final_growing_sums(const CrashHistory& history, CheckResult& result) {
+void check_final_growing_sums(const OperationsByPhase& history, CheckResult& result) {
   check_final_sums(history, result);
   const Op* highest = nullptr;
   for (const auto& [invocation, completion] : history.main_phase)
@@ -220,7 +220,7 @@ Checker g_counter_checker() {
   return {.name = "g-counter",
           .operation_names = {"add"},
           .check = check_counter,
-          .check_after_crashes = check_final_growing_sums,
+          .check_final_state = check_final_growing_sums,
           .check_propagation = check_sum_propagation};
 }
 
@@ -228,7 +228,7 @@ Checker pn_counter_checker() {
   return {.name = "pn-counter",
           .operation_names = {"add"},
           .check = check_counter,
-          .check_after_crashes = check_final_sums};
+          .check_final_state = check_final_sums};
 }
 
 }  // namespace eddy

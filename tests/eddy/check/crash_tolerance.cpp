@@ -9,7 +9,7 @@ namespace eddy {
 namespace {
 
 /// Sets, logs and lists: each node must return every element that was acknowledged or read earlier.
-void check_final_elements(const Checker& checker, const CrashHistory& history,
+void check_final_elements(const Checker& checker, const OperationsByPhase& history,
                           CheckResult& result) {
   struct Collection {
     Interner elements;
@@ -66,7 +66,7 @@ History history_of_survivors(History history) {
 }
 
 CheckResult check_crash_tolerance(const Checker& checker, const History& history) {
-  CrashHistory crashes;
+  OperationsByPhase crashes;
   for (const Operation& op : completed_operations(history)) {
     const Op& completion = op.completion;
     if (op.invocation.phase == Phase::main) {
@@ -80,7 +80,7 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
   }
   CheckResult result;
   if (checker.elements_of) check_final_elements(checker, crashes, result);
-  if (checker.check_after_crashes) checker.check_after_crashes(crashes, result);
+  if (checker.check_final_state) checker.check_final_state(crashes, result);
   if (result.verdict() != Verdict::valid) return result;
   for (const Op* op : crashes.failed) {
     if (!op->is_missing_key() && !crashes.by_node.contains(op->node))

@@ -77,7 +77,7 @@ Op op_from_json(const Json& json) {
   op.type = type_field(json);
   op.process = process_field(json);
   const Json& f = field(json, "f");
-  if (!is_real_string(f)) reject("f", "a string", f);
+  if (!is_json_string(f)) reject("f", "a string", f);
   op.f = f.get<std::string>();
   op.value = json.value("value", Json());
   const Json final = json.value("final", Json());

@@ -161,7 +161,7 @@ std::string short_json(const Json& value) {
 }
 
 std::string key_name(const Json& key) {
-  return is_real_string(key) ? key.get<std::string>() : dump_json(key);
+  return is_json_string(key) ? key.get<std::string>() : dump_json(key);
 }
 
 std::size_t Interner::intern(const Json& value) {

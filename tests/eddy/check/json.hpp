@@ -46,7 +46,7 @@ inline bool is_int64(const Json& json) {
 inline bool is_integer(const Json& json) {
   return json.is_number_integer() || is_long_integer(json);
 }
-inline bool is_real_string(const Json& json) {
+inline bool is_json_string(const Json& json) {
   return json.is_string() && !is_long_integer(json);
 }
 

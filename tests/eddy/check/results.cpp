@@ -8,11 +8,11 @@ namespace eddy {
 namespace {
 
 /// Whether a node rejected a request that it understood.
-bool is_refusal(const Op& op) {
-  static const Strings refusals = {"abort", "key-does-not-exist", "key-already-exists",
-                                   "precondition-failed", "txn-conflict"};
+bool is_rejection(const Op& op) {
+  static const Strings rejections = {"abort", "key-does-not-exist", "key-already-exists",
+                                     "precondition-failed", "txn-conflict"};
   const auto is_error = [&](const std::string& name) { return op.has_error(name); };
-  return op.type == OpType::fail && std::ranges::any_of(refusals, is_error);
+  return op.type == OpType::fail && std::ranges::any_of(rejections, is_error);
 }
 
 /// Makes strict-only findings count like all others.
@@ -77,9 +77,9 @@ StatsByOperation operation_stats(const Checker& checker, const History& history)
     if (op.type == OpType::fail) ++by_f[op.f].fail;
     if (op.type == OpType::info) ++by_f[op.f].info;
   }
-  const bool counts_refusals = checker.is_custom && sum_of(by_f).ok > 0;
+  const bool counts_rejections = checker.is_custom && sum_of(by_f).ok > 0;
   for (const auto& [invocation, op] : completed_operations(history)) {
-    if (counts_refusals && is_refusal(op)) ++by_f[op.f].rejected;
+    if (counts_rejections && is_rejection(op)) ++by_f[op.f].rejected;
     if (op.type == OpType::ok)
       by_f[op.f].latencies_ms.push_back(glomers::to_ms(Time(op.time_ns - invocation.time_ns)));
   }
@@ -105,8 +105,9 @@ double achieved_rate(const History& history, Time duration) {
   return 1000 * static_cast<double>(begun) / glomers::to_ms(duration);
 }
 
-Results check_history(const Checker& checker, const History& history, const CheckOptions& options,
-                      bool strict, const std::optional<TrialFacts>& trial) {
+HistoryResult check_history(const Checker& checker, const History& history,
+                            const CheckOptions& options, bool strict,
+                            const std::optional<TrialFacts>& trial) {
   const TrialFacts facts = trial.value_or(TrialFacts());
   std::optional<History> of_survivors;
   // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
@@ -116,9 +117,9 @@ Results check_history(const Checker& checker, const History& history, const Chec
 
   CheckOptions own_options = options;
   own_options.checks_every_final_read = !facts.checks_crash_tolerance;  // which also does that
-  Results results = {.workload = check(checker, guaranteed_history, own_options),
-                     .other_checks = facts.checks,
-                     .stats = operation_stats(checker, history)};
+  HistoryResult results = {.workload = check(checker, guaranteed_history, own_options),
+                           .other_checks = facts.checks,
+                           .stats = operation_stats(checker, history)};
   CheckResult& workload = results.workload;
   if (trial || strict) {
     check_nodes_recover(checker, history, facts.settled, workload);
@@ -144,24 +145,24 @@ Results check_history(const Checker& checker, const History& history, const Chec
   return results;
 }
 
-std::vector<Explanation> Results::explained_anomalies() const {
+std::vector<Explanation> HistoryResult::explained_anomalies() const {
   std::vector<Explanation> all = explanations;
   std::erase_if(all, [](const Explanation& each) { return each.source == causes_source; });
   return all;
 }
 
-std::set<std::string> Results::anomalies() const {
+std::set<std::string> HistoryResult::anomalies() const {
   std::set<std::string> kinds;
   for (const Explanation& each : explained_anomalies()) kinds.insert(each.kind);
   return kinds;
 }
 
-std::string Results::first_anomaly() const {
+std::string HistoryResult::first_anomaly() const {
   const std::vector<Explanation> all = explained_anomalies();
   return all.empty() ? "" : all.front().kind;
 }
 
-std::map<std::string, std::string> Results::strict_only_notes() const {
+std::map<std::string, std::string> HistoryResult::strict_only_notes() const {
   std::map<std::string, std::string> notes;
   const auto add = [&](const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)

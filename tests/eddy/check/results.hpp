@@ -39,7 +39,7 @@ OperationStats sum_of(const StatsByOperation& stats);
 double achieved_rate(const History& history, Time duration);
 
 /// The results of all checks of one history.
-struct Results {
+struct HistoryResult {
   Verdict verdict = Verdict::valid;            ///< the worst verdict of any check
   CheckResult workload;                        ///< the result of the workload's checker
   ChecksByName other_checks;                   ///< "availability", "quiescence", ...
@@ -68,7 +68,8 @@ struct TrialFacts {
 
 /// Runs all checks of a history from any source, derives the verdict, and explains it. If `strict`,
 /// anomalies that Maelstrom overlooks also count. `trial` is not set for a saved history.
-Results check_history(const Checker& checker, const History& history, const CheckOptions& options,
-                      bool strict = false, const std::optional<TrialFacts>& trial = {});
+HistoryResult check_history(const Checker& checker, const History& history,
+                            const CheckOptions& options, bool strict = false,
+                            const std::optional<TrialFacts>& trial = {});
 
 }  // namespace eddy

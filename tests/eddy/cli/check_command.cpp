@@ -54,7 +54,8 @@ int check_command(const Arguments& args) {
       test.consistency_models = read_models(std::filesystem::path(file).parent_path());
     const History history = read_file_or_input(file);
     require_workload(checker, history);
-    const Results results = check_history(checker, history, {test.consistency_models}, test.strict);
+    const HistoryResult results =
+        check_history(checker, history, {test.consistency_models}, test.strict);
     if (as_json) {
       CheckResult all = results.workload;
       for (const auto& [check_name, result] : results.other_checks)

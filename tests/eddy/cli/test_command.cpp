@@ -17,7 +17,7 @@
 namespace eddy {
 namespace {
 
-std::string coverage_lines(const SeedResults& results, const Test& base) {
+std::string coverage_lines(const SeedSearchResult& results, const Test& base) {
   std::string text = labeled_line("covered", "{:.0f} s of load, {} operations", results.load_s,
                                   results.operation_count);
   Strings counts;
@@ -36,7 +36,7 @@ std::string coverage_lines(const SeedResults& results, const Test& base) {
 }
 
 /// Counts the seeds of a sweep or of fuzzing, and lists their failures or their coverage.
-std::string format_seeds(const SeedResults& results, const Test& base) {
+std::string format_seeds(const SeedSearchResult& results, const Test& base) {
   constexpr std::size_t max_listed_failures = 20;
   std::string text =
       labeled_line("tests", "{} passed, {} inconclusive, {} failed (first seed: {}{})",
@@ -70,7 +70,7 @@ std::vector<Flag> common_flags(SeedLimits& limits, SaveOptions& save) {
 
 /// Runs a sweep or fuzzes, and shows the first seed that fails. Returns the exit status.
 int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOptions& save) {
-  const SeedResults results = search_seeds(tests, limits, ProgressLine().callback());
+  const SeedSearchResult results = search_seeds(tests, limits, ProgressLine().callback());
   std::cout << format_seeds(results, tests.base);
   const int status = exit_status_of(results);
   if (status != exit_invalid) return status;

@@ -54,15 +54,15 @@ void Cluster::kill(const std::string& id) {
   loop_.cancel(member.init_timeout);
 }
 
-void Cluster::crash(const std::string& id) {
+void Cluster::crash_stop(const std::string& id) {
   kill(id);
-  members_.at(id).is_crashed = true;
-  network_.set_status(id, Network::Status::crashed);
+  members_.at(id).is_crash_stopped = true;
+  network_.set_status(id, Network::Status::crash_stopped);
 }
 
 void Cluster::restart(const std::string& id) {
   Member& member = members_.at(id);
-  if (member.state != NodeState::dead || member.is_crashed) return;
+  if (member.state != NodeState::dead || member.is_crash_stopped) return;
   member.host->start();
   member.state = NodeState::starting;
   member.silenced = false;
@@ -103,14 +103,14 @@ void Cluster::resume(const std::string& id) {
 
 Strings Cluster::survivors() const {
   Strings alive = ids_;
-  std::erase_if(alive, [this](const std::string& id) { return is_crashed(id); });
+  std::erase_if(alive, [this](const std::string& id) { return is_crash_stopped(id); });
   return alive;
 }
 
 bool Cluster::all_are_up() const {
   return std::ranges::all_of(members_, [](const auto& member) {
     return member.second.state == NodeState::replied || member.second.state == NodeState::up ||
-           member.second.is_crashed;
+           member.second.is_crash_stopped;
   });
 }
 

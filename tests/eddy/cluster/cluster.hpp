@@ -17,7 +17,7 @@ namespace eddy {
 inline const std::string init_client = "c0";
 
 /// A node whose output is ignored, as in Maelstrom. Usually it replied to a disconnected client.
-struct Silenced {
+struct SilencedNode {
   std::string node;
   Time time;           ///< by the event loop's clock
   std::string reason;  ///< printed after the node's name
@@ -25,7 +25,7 @@ struct Silenced {
 
 /// Violations of the protocol that do not end a test.
 struct Violations {
-  std::vector<Silenced> silenced;
+  std::vector<SilencedNode> silenced;
   /// The first message that each node sent with another's `src`. Maelstrom allows this.
   std::map<std::string, Message> spoofed_senders;
 };
@@ -39,17 +39,19 @@ class Cluster {
   /// Starts all nodes, and calls back when all have replied to `init`.
   void start(std::function<void()> on_ready);
 
+  /// Kills the node. restart() starts it again.
   void kill(const std::string& id);
-  void crash(const std::string& id);
-  /// Starts a dead node again. Does nothing if it is alive or gone.
+  /// Kills the node permanently.
+  void crash_stop(const std::string& id);
+  /// Starts a dead node again. Does nothing if it is running or crash-stopped.
   void restart(const std::string& id);
   void pause(const std::string& id);
   void resume(const std::string& id);
 
   NodeHost& host(const std::string& id) const { return *members_.at(id).host; }
   const Strings& ids() const { return ids_; }
-  bool is_crashed(const std::string& id) const { return members_.at(id).is_crashed; }
-  /// The nodes that are not gone.
+  bool is_crash_stopped(const std::string& id) const { return members_.at(id).is_crash_stopped; }
+  /// Returns the nodes that are not crash-stopped.
   Strings survivors() const;
   /// Whether all survivors are alive and have replied to `init`.
   bool all_are_up() const;
@@ -69,11 +71,11 @@ class Cluster {
   struct Member {
     std::unique_ptr<NodeHost> host;
     NodeState state = NodeState::dead;
-    bool is_crashed = false;       ///< it stays dead
-    bool silenced = false;         ///< its output is ignored
-    std::vector<Message> waiting;  ///< buffered until the node can handle them
-    std::string wrong_reply;       ///< the last invalid reply to `init`
-    Time initialized{0};           ///< when it replied to `init`
+    bool is_crash_stopped = false;  ///< it stays dead
+    bool silenced = false;          ///< its output is ignored
+    std::vector<Message> waiting;   ///< buffered until the node can handle them
+    std::string wrong_reply;        ///< the last invalid reply to `init`
+    Time initialized{0};            ///< when it replied to `init`
     bool sent_init_ok_twice = false;
     TimerId init_timeout = {};
 

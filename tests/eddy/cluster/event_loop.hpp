@@ -40,10 +40,10 @@ class EventLoop {
   void run();
   void stop() { stopped_ = true; }
 
-  /// Returns the longest delay of any timer since reset_lag(); always zero in virtual time. On a
-  /// busy machine this adds to all measured latencies.
+  /// Returns the longest delay of any timer since reset_max_timer_delay(); always zero in virtual
+  /// time. On a busy machine this adds to all measured latencies.
   Time max_timer_delay() const { return max_delay_; }
-  void reset_lag() { max_delay_ = Time(0); }
+  void reset_max_timer_delay() { max_delay_ = Time(0); }
 
  protected:
   /// Runs the callbacks that are due next.

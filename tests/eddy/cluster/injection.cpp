@@ -199,7 +199,7 @@ InjectedFault apply_fault(FaultKind kind, const FaultContext& context, const std
       return cut_power(cluster, victim, random);
     case FaultKind::crash_stop: {
       const std::string node = victim_first(cluster.survivors(), victim, random).front();
-      cluster.crash(node);
+      cluster.crash_stop(node);
       return {Json::array({node}), nullptr};
     }
   }

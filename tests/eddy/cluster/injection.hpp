@@ -31,7 +31,7 @@ Heal inject(const FaultSpec& spec, const FaultContext& context, Random& random,
             const std::string& victim = "");
 
 /// Returns how many nodes crash-stop may kill: a minority, or one of two.
-inline std::size_t max_crashes(std::size_t node_count) {
+inline std::size_t max_crash_stops(std::size_t node_count) {
   return node_count == 2 ? 1 : (node_count - 1) / 2;
 }
 

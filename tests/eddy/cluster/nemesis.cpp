@@ -29,7 +29,7 @@ void Nemesis::start(const FaultKinds& faults) {
   for (const FaultKind kind : faults) {
     const FaultSpec& spec = fault_spec(kind);
     std::size_t count =
-        spec.has(FaultSpec::permanent) ? max_crashes(context_.cluster.ids().size()) : 1;
+        spec.has(FaultSpec::permanent) ? max_crash_stops(context_.cluster.ids().size()) : 1;
     if (count > 1) count = 1 + random_.below(count);
     for (std::size_t i = 0; i < count; ++i) faults_.push_back({spec});
   }

@@ -12,7 +12,7 @@
 namespace eddy {
 
 /// Injects and heals each fault at random intervals, independently of the others. A permanent fault
-/// is injected up to max_crashes() times, at random times or when the load ends.
+/// is injected up to max_crash_stops() times, at random times or when the load ends.
 class Nemesis {
  public:
   /// The time between two changes of a fault is uniform between 0 and twice the interval.

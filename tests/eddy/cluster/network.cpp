@@ -27,7 +27,7 @@ void Network::set_status(const std::string& id, Status status) {
   Receiver& receiver = receivers_.at(id);
   receiver.status = status;
   receiver.received_in_pause = 0;
-  if (status != Status::crashed) return;
+  if (status != Status::crash_stopped) return;
   for (const Envelope& envelope : std::exchange(receiver.backlog, {}))
     report(NetworkEvent::Kind::lost, envelope);
 }

@@ -82,8 +82,8 @@ class Network {
 
   /// As in Maelstrom, only the first `max_backlog` messages for a paused or dead node are kept. A
   /// paused one receives them as usual; for a dead one they wait until deliver_backlog(). All
-  /// messages for a crashed node are lost.
-  enum class Status { up, paused, dead, crashed };
+  /// messages for a crash-stopped node are lost.
+  enum class Status { up, paused, dead, crash_stopped };
   static constexpr std::size_t max_backlog = 10;
 
   /// head_of_line: as in Maelstrom, a receiver dequeues a message and sleeps until it is due,

@@ -102,7 +102,7 @@ bool clear_interrupt() {
   return interrupted_at.exchange(0) != 0;
 }
 
-void execute(Strings command, Streams streams) {
+void exec_program(Strings command, StandardStreams streams) {
   end_with_parent();
   setpgid(0, 0);
   signal(SIGPIPE, SIG_DFL);
@@ -132,9 +132,10 @@ ChildProcess::ChildProcess(const std::function<int()>& main) {
   }
 }
 
-ChildProcess::ChildProcess(const Strings& command, Streams streams, const fs::path& directory)
+ChildProcess::ChildProcess(const Strings& command, StandardStreams streams,
+                           const fs::path& directory)
     : ChildProcess([&] {
-        if (chdir(directory.c_str()) == 0) execute(command, streams);
+        if (chdir(directory.c_str()) == 0) exec_program(command, streams);
         dprintf(streams.errors, "cannot enter %s: %s\n", directory.c_str(), std::strerror(errno));
         return 127;
       }) {

@@ -48,7 +48,7 @@ bool clear_interrupt();
 // Child processes
 
 /// The descriptors that become a program's standard input, output and error.
-struct Streams {
+struct StandardStreams {
   int input;
   int output;
   int errors;
@@ -57,7 +57,7 @@ struct Streams {
 /// Replaces a newly forked process with a program, which leads its own process group. The first
 /// word of `command` is the program's path. If it cannot run, writes the reason to `streams.errors`
 /// and exits with status 127.
-[[noreturn]] void execute(Strings command, Streams streams);
+[[noreturn]] void exec_program(Strings command, StandardStreams streams);
 
 /// A child process. It outlives neither this object nor eddy.
 class ChildProcess {
@@ -65,8 +65,8 @@ class ChildProcess {
   /// Calls `main` in a copy of this process, which exits with the result and runs no destructors.
   /// The copy stays in eddy's process group, so Ctrl-C and Ctrl-Z reach it.
   explicit ChildProcess(const std::function<int()>& main);
-  /// Runs a program in `directory`; see execute().
-  ChildProcess(const Strings& command, Streams streams,
+  /// Runs a program in `directory`; see exec_program().
+  ChildProcess(const Strings& command, StandardStreams streams,
                const std::filesystem::path& directory = ".");
   ~ChildProcess() { terminate(); }
   ChildProcess(const ChildProcess&) = delete;

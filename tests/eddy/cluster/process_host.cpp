@@ -53,7 +53,7 @@ void ProcessHost::start() {
   if (exit_fd_ >= 0) loop_.watch(exit_fd_, POLLIN, [this] { handle_exit(); });
 }
 
-pid_t ProcessHost::start_process(const Strings& command, Streams streams) {
+pid_t ProcessHost::start_process(const Strings& command, StandardStreams streams) {
   return process_.emplace(command, streams, directory()).pid();
 }
 

@@ -34,7 +34,7 @@ class ProcessHost : public NodeHost {
   Time now() const { return loop_.now(); }
   const std::filesystem::path& directory() const { return directory_.path(); }
   /// Starts the program in the node's directory, and returns its process id.
-  virtual pid_t start_process(const Strings& command, Streams streams);
+  virtual pid_t start_process(const Strings& command, StandardStreams streams);
   /// Kills the process group, after a grace period if `is_exiting`. Returns the waitpid() status.
   virtual int end_process(bool is_exiting);
 

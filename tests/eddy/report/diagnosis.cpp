@@ -97,10 +97,10 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
   const std::vector<FaultSpan> faults = fault_spans(trial.history);
   Cause fallback;  // used unless a crash or a lost message explains the loss
   for (const std::string& node : nodes) {
-    bool is_crashed = false;
+    bool is_crash_stopped = false;
     for (const FaultSpan& fault : faults) {
       if (!fault.spec->has(FaultSpec::kills) || fault.effect_on(node).empty()) continue;
-      is_crashed |= fault.spec->has(FaultSpec::permanent);
+      is_crash_stopped |= fault.spec->has(FaultSpec::permanent);
       if (!last_seen.contains(node) || trial.began + Time(fault.began_ns) <= last_seen[node])
         continue;
       const std::string when = format_seconds(fault.began_ns);
@@ -109,7 +109,7 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
                             node, text, when, join<Strings>(fault.value[node], " "))};
       return {fmt::format("{} lost value {} when it was killed at {}.", node, text, when)};
     }
-    if (is_crashed || last_seen.contains(node)) continue;
+    if (is_crash_stopped || last_seen.contains(node)) continue;
 
     const std::string prefix = fmt::format("{} never received value {}: ", node, text);
     const std::vector<const LoggedMessage*>& attempts = sent_to[node];
@@ -234,7 +234,7 @@ void explain_timeouts(const Trial& trial, TrialResult& result) {
     const auto overlaps = [&](const FaultSpan& fault) {
       return fault.overlaps(invocation.time_ns, op.completion.time_ns);
     };
-    const auto was_ignored = [&](const Silenced& each) {
+    const auto was_ignored = [&](const SilencedNode& each) {
       return each.node == invocation.node && each.time - trial.began < Time(op.completion.time_ns);
     };
     if (std::ranges::any_of(faults, overlaps) ||

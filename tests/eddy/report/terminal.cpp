@@ -25,7 +25,7 @@ std::string verdict_lines(const TrialResult& result) {
 }
 
 /// Returns the counts of the operations, then the `traffic` lines, and then the latencies.
-std::string metric_lines(const Results& results, const std::string& traffic) {
+std::string metric_lines(const HistoryResult& results, const std::string& traffic) {
   const OperationStats all = sum_of(results.stats);
   std::string text = labeled_line("operations", "{} (ok {}, fail {}, info {})", all.count(), all.ok,
                                   all.fail, all.info);

@@ -46,7 +46,7 @@ std::vector<FaultSpan> effective_faults(const Trial& trial) {
 
 /// Returns whether faults explain why some types of operations never succeeded: each of those
 /// operations ran during a fault or the recovery from it, or was legitimately rejected.
-bool faults_explain(const Trial& trial, const Results& results) {
+bool faults_explain(const Trial& trial, const HistoryResult& results) {
   std::vector<FaultSpan> faults = effective_faults(trial);
   if (trial.was_explored) faults = {{nullptr, 0, trial.main_phase_duration.count()}};
   for (const auto& [invocation, op] : completed_operations(trial.history)) {
@@ -93,10 +93,10 @@ ChecksByName check_nodes_and_messages(const Trial& trial) {
   return checks;
 }
 
-Strings notes_on_trial(const Trial& trial, const Results& results) {
+Strings notes_on_trial(const Trial& trial, const HistoryResult& results) {
   Strings all;
   if (results.passed()) {  // otherwise these are among the explanations
-    for (const Silenced& each : trial.violations.silenced)
+    for (const SilencedNode& each : trial.violations.silenced)
       all.push_back(each.node + ' ' + each.reason);
     const auto uncorrelated = std::ranges::find_if(trial.history, &Op::had_uncorrelated_reply);
     if (uncorrelated != trial.history.end()) all.push_back(uncorrelated->error_text());

@@ -17,7 +17,7 @@ namespace eddy {
 inline constexpr Time recovery_time = 10s;
 
 /// How a trial ended: with the results of its checks, or with an error.
-struct TrialResult : Results {
+struct TrialResult : HistoryResult {
   enum class Status { passed, inconclusive, failed };
 
   Strings notes = {};  ///< sentences without a final period

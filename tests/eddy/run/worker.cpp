@@ -32,9 +32,9 @@ Worker::Worker(const TrialContext& context, int number, std::string node)
 }
 
 void Worker::open_client() {
-  const int set_up_clients =
+  const int setup_clients =
       process_ < context_.test.worker_count ? 0 : context_.test.options.node_count;
-  port_ = context_.connect(1 + process_ + set_up_clients, node_, context_.workload.reply_timeout);
+  port_ = context_.connect(1 + process_ + setup_clients, node_, context_.workload.reply_timeout);
   client_ = context_.workload.client;
   needs_client_ = false;
 }
@@ -42,7 +42,7 @@ void Worker::open_client() {
 void Worker::fail_over() {
   const Strings& nodes = context_.cluster.ids();
   auto position = static_cast<std::size_t>(std::ranges::find(nodes, node_) - nodes.begin());
-  while (context_.cluster.is_crashed(node_)) node_ = nodes[++position % nodes.size()];
+  while (context_.cluster.is_crash_stopped(node_)) node_ = nodes[++position % nodes.size()];
   if (needs_client_) return;  // it already has a new process number
   needs_client_ = true;
   process_ += context_.test.worker_count;
@@ -51,7 +51,7 @@ void Worker::fail_over() {
 }
 
 void Worker::perform(const Invocation& invocation, std::function<void()> done) {
-  if (context_.cluster.is_crashed(node_)) fail_over();
+  if (context_.cluster.is_crash_stopped(node_)) fail_over();
   // As in Jepsen, a client whose operation timed out stays until its worker begins the next one.
   if (needs_client_) open_client();
   invocation_ = Op{.process = process_,

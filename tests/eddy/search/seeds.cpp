@@ -12,13 +12,13 @@
 namespace eddy {
 
 // The pool's processes send their results as JSON.
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedResults, notes, passed, inconclusive, failed, load_s,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedSearchResult, notes, passed, inconclusive, failed, load_s,
                                    operation_count, faults, strict_only)
 
 namespace {
 
 /// Returns the results of this one seed.
-SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
+SeedSearchResult run_seed(const Test& test, const OnProgress& on_progress) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
   const std::string prefix = fmt::format("seed {}: ", test.options.seed);
   TrialHooks hooks;
@@ -29,7 +29,7 @@ SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
   Trial trial;
   run_trial(test, hooks, trial);
 
-  SeedResults seed;
+  SeedSearchResult seed;
   const TrialResult::Status status = trial.result.status();
   if (status == TrialResult::Status::passed) {
     seed.passed = 1;
@@ -47,7 +47,7 @@ SeedResults run_seed(const Test& test, const OnProgress& on_progress) {
   return seed;
 }
 
-void add_seed(SeedResults seed, SeedResults& total) {
+void add_seed(SeedSearchResult seed, SeedSearchResult& total) {
   total.passed += seed.passed;
   total.inconclusive.merge(seed.inconclusive);
   total.failed.merge(seed.failed);
@@ -59,7 +59,7 @@ void add_seed(SeedResults seed, SeedResults& total) {
 }
 
 /// Sets the verdict and completes the notes.
-void conclude(const SeedTests& tests, SeedResults& results) {
+void conclude(const SeedTests& tests, SeedSearchResult& results) {
   const bool is_sweep = tests.kind == SearchKind::sweep;
   for (const std::string& note : option_notes(tests.base)) results.notes.push_back(note);
   for (const auto& [kind, note] : results.strict_only) results.notes.push_back(note);
@@ -98,16 +98,16 @@ FaultKinds draw_fuzz_faults(const FaultKinds& allowed, Random& random) {
 
 }  // namespace
 
-SeedResults search_seeds(const SeedTests& tests, const SeedLimits& limits,
-                         const OnProgress& on_progress) {
+SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
+                              const OnProgress& on_progress) {
   const auto started = std::chrono::steady_clock::now();
-  SeedResults results;
+  SeedSearchResult results;
   const auto job = [&](std::uint64_t i) {
     return Json(run_seed(tests.test_for_seed(tests.base.options.seed + i), on_progress));
   };
   const auto on_result = [&](std::uint64_t i, const JobResult& result) {
     if (result.error.empty())
-      add_seed(result.value.get<SeedResults>(), results);
+      add_seed(result.value.get<SeedSearchResult>(), results);
     else
       results.failed[tests.base.options.seed + i] = result.error;
     const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - started;

@@ -31,7 +31,7 @@ struct SeedLimits {
   double time_s = 0;  ///< stop at the first result after this much real time; 0 means no limit
 };
 
-struct SeedResults : SearchResult {
+struct SeedSearchResult : SearchResult {
   std::uint64_t passed = 0;
   std::set<std::uint64_t> inconclusive;
   std::map<std::uint64_t, std::string> failed;  ///< why each of these seeds failed
@@ -48,7 +48,7 @@ struct SeedResults : SearchResult {
 /// Runs the tests of consecutive seeds in parallel, in virtual time. If a sweep has too many
 /// inconclusive seeds, they count as failed, because the user chose the test and can improve it.
 /// The process that runs a slow test also calls `on_progress`.
-SeedResults search_seeds(
+SeedSearchResult search_seeds(
     const SeedTests& tests, const SeedLimits& limits,
     const OnProgress& on_progress = [](const std::string&) {});
 

@@ -93,7 +93,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
 struct CustomRequests {
   Strings command;
   std::size_t count;  ///< the size of `load`, unless the program printed fewer requests
-  std::vector<Request> set_up = {};
+  std::vector<Request> setup = {};
   std::vector<Invocation> load = {};
   std::vector<Invocation> final_operations = {};
 };
@@ -116,14 +116,14 @@ Json body_of(const Invocation& invocation) {
 
 void add_request(const std::string& line, CustomRequests& requests) {
   const Json json = parse_json(line, max_message_nesting);
-  const Json* const set_up = find_ptr(json, "setup");
+  const Json* const setup = find_ptr(json, "setup");
   const Json* const final = find_ptr(json, "final");
-  if (!type_of(json).empty() || (!set_up && !final))
+  if (!type_of(json).empty() || (!setup && !final))
     requests.load.push_back(invocation_of(json, false));
   else if (!requests.load.empty())
     throw UsageError("`setup` and `final` come before the other requests");
-  else if (set_up)
-    requests.set_up.push_back({body_of(invocation_of(*set_up, false)), {.allows_any_reply = true}});
+  else if (setup)
+    requests.setup.push_back({body_of(invocation_of(*setup, false)), {.allows_any_reply = true}});
   else
     requests.final_operations.push_back(invocation_of(*final, true));
 }
@@ -205,7 +205,7 @@ Workload make_custom(const std::string& file, const WorkloadOptions& options) {
   };
   return {.next = next,
           .client = custom_client,
-          .set_up = last->set_up,
+          .setup = last->setup,
           .next_final = each_worker(last->final_operations)};
 }
 

@@ -116,7 +116,7 @@ Workload make_broadcast(const WorkloadOptions& options) {
   const Request read = {{{"type", "read"}}, {"messages", json_type::list}, OnError::always_fail};
   return {.next = mixed_generator("broadcast"),
           .client = read_write_client(read, {.body = {{"type", "broadcast"}}}, "message"),
-          .set_up = {{.body = {{"type", "topology"}, {"topology", topology}}}},
+          .setup = {{.body = {{"type", "topology"}, {"topology", topology}}}},
           .next_final = each_worker({{.f = "read", .final = true}})};
 }
 

@@ -186,7 +186,7 @@ Sentence unsent_message(const KafkaOperation& op, const KafkaRecord& polled) {
 }
 
 /// Reports why Maelstrom's checker would throw, if it would.
-void find_maelstrom_crash(const KafkaHistory& history, CheckResult& result) {
+void report_if_uncheckable(const KafkaHistory& history, CheckResult& result) {
   if (!history.has_clients)
     return result.set_unknown("null-pointer", "the history has no operation of a client.");
   for (const KafkaLog& log : history.logs)
@@ -345,8 +345,8 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
       sentence += mention(*history.operations[step.from].completion, "");
     result.add(cycle_name(cycle.steps), sentence, Symptom::cycle);
     const auto size = std::count(groups.begin(), groups.begin() + graph.txn_count, group);
-    result.add(cycle.cycle_class.order == ExtraEdges::none ? "PL-2-cycle-exists"
-                                                           : "strong-PL-2-cycle-exists",
+    result.add(cycle.cycle_class.extra_edges == ExtraEdges::none ? "PL-2-cycle-exists"
+                                                                 : "strong-PL-2-cycle-exists",
                Sentence("{} operations form a dependency cycle.", size));
   }
 }
@@ -376,7 +376,7 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   find_operation_cycles(kafka, result);
   find_late_inserts(kafka, result);
   find_wrong_commits(kafka, result);
-  find_maelstrom_crash(kafka, result);
+  report_if_uncheckable(kafka, result);
   if (result.verdict() == Verdict::unknown) return result;
 
   const Strings errors = result.kinds();

@@ -215,7 +215,7 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
 }
 
 /// A key that was written must still exist. The linearizability check covers its value.
-void check_final_keys(const CrashHistory& history, CheckResult& result) {
+void check_final_keys(const OperationsByPhase& history, CheckResult& result) {
   std::map<Json, const Op*> writes;  // by key: the first
   for (const auto& [invocation, completion] : history.main_phase)
     if (completion.f == "write") writes.emplace(completion.value[0], &completion);
@@ -238,7 +238,7 @@ Checker lin_kv_checker() {
           .operation_names = {"write", "cas"},
           .check = check_lin_kv,
           .keys_of = [](const Op& op) { return std::vector<Json>(1, key_of(op)); },
-          .check_after_crashes = check_final_keys};
+          .check_final_state = check_final_keys};
 }
 
 }  // namespace eddy

@@ -40,8 +40,8 @@ class PlainGraph {
     std::vector<EdgeType> types = {EdgeType::ww};
     if (kind.phenomenon >= Phenomenon::g1c) types.push_back(EdgeType::wr);
     if (kind.phenomenon == Phenomenon::g2) types.push_back(EdgeType::rw);
-    if (kind.order == ExtraEdges::process) types.push_back(EdgeType::process);
-    if (kind.order == ExtraEdges::realtime) types.push_back(EdgeType::realtime);
+    if (kind.extra_edges == ExtraEdges::process) types.push_back(EdgeType::process);
+    if (kind.extra_edges == ExtraEdges::realtime) types.push_back(EdgeType::realtime);
     Matrix reach = matrix(types);
     // For snapshot isolation, an rw step may only follow a step of another kind.
     if (kind.phenomenon == Phenomenon::nonadjacent)

@@ -189,7 +189,7 @@ std::vector<CycleClass> forbidden_cycles(const Models& models) {
     for (const Phenomenon phenomenon : {g0, g1c, nonadjacent, g2})
       if (std::ranges::any_of(models, [&](const auto& model) {
             return phenomenon <= model.forbidden_cycles.phenomenon &&
-                   (order == ExtraEdges::none || order == model.forbidden_cycles.order);
+                   (order == ExtraEdges::none || order == model.forbidden_cycles.extra_edges);
           }))
         classes.push_back({phenomenon, order});
   return classes;
@@ -263,8 +263,8 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
   for (const Cycle& cycle : find_cycles(graph, classes)) add_cycle(history, order, cycle, result);
   bool has_edges = graph.has_data_edges;
   for (const CycleClass cycle_class : classes)
-    has_edges |= (cycle_class.order == ExtraEdges::process && graph.has_process_edges) ||
-                 (cycle_class.order == ExtraEdges::realtime && graph.has_realtime_edges);
+    has_edges |= (cycle_class.extra_edges == ExtraEdges::process && graph.has_process_edges) ||
+                 (cycle_class.extra_edges == ExtraEdges::realtime && graph.has_realtime_edges);
   if (!has_edges) {
     // Maelstrom's verdict is then invalid for registers, and at best unknown for lists.
     result.add("empty-transaction-graph",

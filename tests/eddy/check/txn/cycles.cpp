@@ -21,8 +21,8 @@ struct PathState {
 
 /// Whether a path of this class may leave the state by an edge of this type.
 bool allows(CycleClass cycle_class, PathState state, EdgeType type) {
-  if (type == EdgeType::process) return cycle_class.order == ExtraEdges::process;
-  if (type == EdgeType::realtime) return cycle_class.order == ExtraEdges::realtime;
+  if (type == EdgeType::process) return cycle_class.extra_edges == ExtraEdges::process;
+  if (type == EdgeType::realtime) return cycle_class.extra_edges == ExtraEdges::realtime;
   if (type == EdgeType::wr) return cycle_class.phenomenon >= Phenomenon::g1c;
   if (type != EdgeType::rw) return true;
   return cycle_class.phenomenon == Phenomenon::g2 ||
@@ -140,9 +140,9 @@ std::vector<Dependency> shortest_cycle(const TxnGraph& graph, CycleClass cycle_c
 }
 
 /// Returns the shortest cycle through a sample of the transactions.
-std::vector<Dependency> short_cycle(const TxnGraph& graph, CycleClass cycle_class,
-                                    const std::vector<int>& component_of,
-                                    const std::vector<int>& txns) {
+std::vector<Dependency> sampled_cycle(const TxnGraph& graph, CycleClass cycle_class,
+                                      const std::vector<int>& component_of,
+                                      const std::vector<int>& txns) {
   constexpr std::size_t max_tries = 16;
   std::vector<Dependency> best;
   const std::size_t stride = std::max<std::size_t>(1, txns.size() / max_tries);
@@ -197,12 +197,12 @@ std::vector<Cycle> find_cycles(const TxnGraph& graph, const std::vector<CycleCla
   for (const CycleClass cycle_class : classes) {
     const std::vector<int> component_of = state_components(graph.digraph, cycle_class);
     for (const auto& [component, txns] : new_components(graph, component_of, cycles, cycle_class))
-      cycles.push_back({cycle_class, short_cycle(graph, cycle_class, component_of, txns)});
+      cycles.push_back({cycle_class, sampled_cycle(graph, cycle_class, component_of, txns)});
   }
   for (const CycleClass cycle_class : classes) {
     if (cycle_class.phenomenon != Phenomenon::g1c || graph.self_readers.empty()) continue;
     const std::vector<int> component_of =
-        state_components(graph.digraph, {Phenomenon::g2, cycle_class.order});
+        state_components(graph.digraph, {Phenomenon::g2, cycle_class.extra_edges});
     auto components = new_components(graph, component_of, cycles, cycle_class);
     for (const int txn : graph.self_readers)
       if (components.erase(component_of[PathState{txn}.id()]) > 0)

@@ -32,12 +32,13 @@ enum class ExtraEdges : std::uint8_t { none, process, realtime };
 /// A class of cycles. Each consistency model forbids one class.
 struct CycleClass {
   Phenomenon phenomenon = Phenomenon::g0;
-  ExtraEdges order = ExtraEdges::none;
+  ExtraEdges extra_edges = ExtraEdges::none;
 
   /// Whether every cycle of this class also belongs to the other.
   bool within(CycleClass other) const {
-    return phenomenon <= other.phenomenon && (order == ExtraEdges::none || order == other.order ||
-                                              other.order == ExtraEdges::realtime);
+    return phenomenon <= other.phenomenon &&
+           (extra_edges == ExtraEdges::none || extra_edges == other.extra_edges ||
+            other.extra_edges == ExtraEdges::realtime);
   }
 };
 

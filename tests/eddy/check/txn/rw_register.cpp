@@ -173,7 +173,7 @@ void find_overwrite(const Op& read, const Json& key, const Json& value,
 
 /// The final reads of a register must be equal. They must not return an overwritten value, or null
 /// if the register had a value.
-void check_final_registers(const CrashHistory& history, CheckResult& result) {
+void check_final_registers(const OperationsByPhase& history, CheckResult& result) {
   std::map<Json, std::map<std::string, RegisterUse>> uses;  // by key and node
   std::map<Json, Sentence> proofs;                          // by key: evidence that it had a value
   for (const Operation& op : history.main_phase)
@@ -257,7 +257,7 @@ Checker rw_register_checker() {
           .check = check_txn_rw_register,
           .reply_matches = txn_reply_matches,
           .keys_of = keys_of_txn,
-          .check_after_crashes = check_final_registers,
+          .check_final_state = check_final_registers,
           .check_propagation = check_register_propagation};
 }
 

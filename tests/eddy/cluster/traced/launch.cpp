@@ -314,8 +314,8 @@ Launcher::Launcher() : page_id_(shmget(IPC_PRIVATE, sizeof(ClockPage), IPC_CREAT
   page_ = static_cast<ClockPage*>(memory);
 }
 
-pid_t Launcher::fork_process(TracedNode& node, int index, const Strings& command, Streams streams,
-                             Pipe attached) {
+pid_t Launcher::fork_process(TracedNode& node, int index, const Strings& command,
+                             StandardStreams streams, Pipe attached) {
   const Time delay = node.random.between(Time(0), max_start_delay);
   const Time step =
       pid_ > 0 ? node.random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
@@ -349,7 +349,7 @@ pid_t Launcher::fork_process(TracedNode& node, int index, const Strings& command
   personality(ADDR_NO_RANDOMIZE);
   install_syscall_filter(node.has_disk());
   std::this_thread::sleep_for(delay);
-  execute(command, streams);
+  exec_program(command, streams);
 }
 
 void Launcher::on_exec(pid_t tid, Random& random) {

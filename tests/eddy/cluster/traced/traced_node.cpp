@@ -172,7 +172,7 @@ void TracedNode::before_wake_check() {
   next_wake_ = Time::max();
   const auto is_busy = [](const auto& thread) {
     return thread->state() == ThreadState::ready ||
-           (thread->state() == ThreadState::blocked && thread->is_printing());
+           (thread->state() == ThreadState::blocked && thread->is_writing());
   };
   if (std::ranges::none_of(threads_, is_busy)) prints_ = 0;
 }
@@ -264,7 +264,7 @@ void TracedThread::make_ready(Time delay) {
               pacing.on_ready();
   if (call_ == SYS_write && node.random.below(writes_per_preemption) == 0)
     deadline_ += node.random.between(Time(0), max_preemption);
-  if (!is_printing() || pacing.print_delay() == Time(0)) return;
+  if (!is_writing() || pacing.print_delay() == Time(0)) return;
   deadline_ += pacing.print_delay();
   node.add_note(
       NoteKind::slowed_down,
@@ -293,7 +293,7 @@ void TracedThread::enter_syscall() {
 std::optional<std::uint64_t> TracedThread::changed_fd() const {
   if (call_ == SYS_mmap) return arg(4);
   if (call_ == SYS_splice || call_ == SYS_copy_file_range) return arg(2);
-  if (is_printing() || contains(file_changing_calls, call_)) return arg(0);
+  if (is_writing() || contains(file_changing_calls, call_)) return arg(0);
   return std::nullopt;
 }
 

@@ -48,7 +48,7 @@ class Launcher {
 
   /// Forks the process of the node with this index, and returns its id. Once the caller traces the
   /// child, it must write a byte to `attached`. The child then runs `command`.
-  pid_t fork_process(TracedNode& node, int index, const Strings& command, Streams streams,
+  pid_t fork_process(TracedNode& node, int index, const Strings& command, StandardStreams streams,
                      Pipe attached);
   /// Call when a thread has stopped in execve(), before the new program runs.
   void on_exec(pid_t tid, Random& random);
@@ -216,7 +216,7 @@ class TracedThread {
   /// Its most recent system call, and the arguments of that call.
   std::uint64_t call() const { return call_; }
   std::uint64_t arg(int index) const { return Registers(registers_)[index]; }
-  bool is_printing() const { return call_ == SYS_write || call_ == SYS_writev; }
+  bool is_writing() const { return call_ == SYS_write || call_ == SYS_writev; }
   /// Returns the descriptor of the file that the call may change, if any.
   std::optional<std::uint64_t> changed_fd() const;
   /// Makes the kernel see `infinite` in this argument. The thread times out at `deadline` instead.

@@ -198,7 +198,7 @@ class Tracer : public TracedLoop {
                                       NodeHost::OnMessage on_message) override;
 
   /// Starts and traces the node's process, and returns its id.
-  pid_t start(TracedNode& node, const Strings& command, Streams streams) {
+  pid_t start(TracedNode& node, const Strings& command, StandardStreams streams) {
     const Pipe attached = make_pipe();
     const auto index = static_cast<int>(std::ranges::find(nodes_, &node) - nodes_.begin());
     const pid_t pid = node.launcher.fork_process(node, index, command, streams, attached);
@@ -473,7 +473,7 @@ class TracedHost final : public TracedNode {
   }
 
  private:
-  pid_t start_process(const Strings& command, Streams streams) override {
+  pid_t start_process(const Strings& command, StandardStreams streams) override {
     return tracer_.start(*this, command, streams);
   }
   int end_process(bool /*is_exiting*/) override {

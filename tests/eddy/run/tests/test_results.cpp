@@ -208,8 +208,8 @@ TEST_CASE("a test is invalid if any part of its results is") {
 }
 
 TEST_CASE("a history of unknown origin is judged, too") {
-  const Results results = check_history(find_checker("broadcast"),
-                                        read_nothing(broadcast({}, 1000, 1, 7)).history(), {});
+  const HistoryResult results = check_history(
+      find_checker("broadcast"), read_nothing(broadcast({}, 1000, 1, 7)).history(), {});
   CHECK(results.verdict == Verdict::invalid);
   CHECK(results.explanations[0].kind == "lost");
 }

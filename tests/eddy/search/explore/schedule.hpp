@@ -23,9 +23,9 @@ enum class Deviation : std::uint8_t {
   deaf,
   mute,
   paused,
-  killed,
-  dead,
-  crashed,
+  restarted,
+  down,
+  crash_stopped,
   early,
   late
 };

@@ -81,17 +81,17 @@ class ExploredFaults {
   /// Whether the node is paused or dead.
   bool is_stopped(const std::string& node) const { return stopped_.contains(node); }
 
-  bool can_crash(const std::string& node) const {
+  bool can_crash_stop(const std::string& node) const {
     const std::size_t count = context_.cluster.ids().size();
     return test_.options.has_fault(FaultKind::crash_stop) && !is_stopped(node) &&
-           count - context_.cluster.survivors().size() < max_crashes(count);
+           count - context_.cluster.survivors().size() < max_crash_stops(count);
   }
 
   void inject(Deviation fault, const std::string& node) {
     if (fault == Deviation::cut || fault == Deviation::deaf || fault == Deviation::mute)
       isolate(fault, node);
-    else if (fault == Deviation::crashed)
-      crash(node);
+    else if (fault == Deviation::crash_stopped)
+      crash_stop(node);
     else
       stop(fault, node);
   }
@@ -163,16 +163,16 @@ class ExploredFaults {
       else
         context_.cluster.restart(node);
     };
-    if (fault == Deviation::killed)
+    if (fault == Deviation::restarted)
       end();
     else
       end_later(to_string(fault) + ' ' + node, end);
   }
 
-  void crash(const std::string& node) {
+  void crash_stop(const std::string& node) {
     const FaultSpec& spec = fault_spec(FaultKind::crash_stop);
     stopped_[node] = &spec;
-    context_.cluster.crash(node);
+    context_.cluster.crash_stop(node);
     hasher_.add(node, spec.begin_f, context_.loop.now());
     context_.record_fault(spec.begin_f, Json::array({node}));
   }
@@ -333,8 +333,9 @@ class ScheduleDriver : public TrialDriver {
                                         const std::string& event) {
     if (is_node(member) && !faults_->is_stopped(member))
       offered.insert(offered.end(), {Deviation::cut, Deviation::deaf, Deviation::mute,
-                                     Deviation::paused, Deviation::killed, Deviation::dead});
-    if (is_node(member) && faults_->can_crash(member)) offered.push_back(Deviation::crashed);
+                                     Deviation::paused, Deviation::restarted, Deviation::down});
+    if (is_node(member) && faults_->can_crash_stop(member))
+      offered.push_back(Deviation::crash_stopped);
     offered = filter_deviations(offered, test_.options.faults);
     for (;;) {
       std::vector<Deviation> now = offered;
@@ -396,7 +397,7 @@ class ScheduleDriver : public TrialDriver {
     if (has_choice_points()) {
       const auto chosen = before_event(node, {}, "a timer of " + node);
       if (chosen) faults_->inject(*chosen, node);
-      if (faults_->is_stopped(node) || chosen == Deviation::killed) return false;
+      if (faults_->is_stopped(node) || chosen == Deviation::restarted) return false;
     }
     hasher_.add(node, "timer", has_choice_points() ? context_->loop.now() : Time(0));
     return true;
@@ -438,10 +439,10 @@ class ScheduleDriver : public TrialDriver {
   void end_window() {
     // An idle node has no event before which it could crash.
     for (const std::string& node : context_->cluster.ids()) {
-      if (!faults_->can_crash(node)) continue;
+      if (!faults_->can_crash_stop(node)) continue;
       hasher_.add(node, "end of the window", context_->loop.now());
-      if (pass_choice_point({Deviation::crashed}, "the end of the window", node))
-        faults_->inject(Deviation::crashed, node);
+      if (pass_choice_point({Deviation::crash_stopped}, "the end of the window", node))
+        faults_->inject(Deviation::crash_stopped, node);
     }
     window_is_over_ = true;
     timer_first_.clear();

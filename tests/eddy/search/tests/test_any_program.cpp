@@ -75,7 +75,7 @@ void find_bugs(const fs::path& bin) {
   threads.node_arguments = {"two-threads"};
   for (const TestOptions& test : {once, counter, early, threads}) {
     INFO(test.bin << ' ' << test.node_arguments[0]);
-    const SeedResults found = search_seeds({resolve(test)}, {50, false, processor_count()});
+    const SeedSearchResult found = search_seeds({resolve(test)}, {50, false, processor_count()});
     CHECK(found.failed.size() == 1);
   }
 }
@@ -127,7 +127,8 @@ TEST_CASE("a power failure takes what was not synced", "[.slow]") {
       options.faults = faults_named({fault});
       std::istringstream words(how);
       for (std::string word; words >> word;) options.node_arguments.push_back(word);
-      const SeedResults found = search_seeds({resolve(options)}, {20, false, processor_count()});
+      const SeedSearchResult found =
+          search_seeds({resolve(options)}, {20, false, processor_count()});
       // In some seeds the only node is dead for most of the load.
       const bool has_failed = std::ranges::any_of(
           found.failed, [](const auto& seed) { return !seed.second.starts_with("inconclusive"); });
@@ -193,7 +194,7 @@ TEST_CASE("a sweep that passes says if its seeds may not repeat") {
   options.time_limit_s = 1;
   options.node_arguments = {"-c", "head /proc/sys/kernel/random/uuid >&2; exec $0",
                             PROGRAMS "/node.py"};
-  const SeedResults found = search_seeds({resolve(options)}, {2});
+  const SeedSearchResult found = search_seeds({resolve(options)}, {2});
   CHECK(found.passed == 2);
   CHECK(found.notes.size() == 1 + option_notes(resolve(options)).size());
 }

@@ -73,7 +73,7 @@ std::set<std::string> links_used(const std::string& schedule_text) {
 }  // namespace
 
 TEST_CASE("schedules and scripts are written and read") {
-  const Schedule schedule = {{3, Deviation::lost}, {17, Deviation::killed}};
+  const Schedule schedule = {{3, Deviation::lost}, {17, Deviation::restarted}};
   CHECK(to_string(schedule) == "3:lost,17:killed");
   CHECK(parse_schedule(to_string(schedule)) == schedule);
   CHECK(parse_schedule("regular").empty());
@@ -203,7 +203,7 @@ TEST_CASE("a node may crash for good, even when it is idle") {
   test = resolved(test);
   const Exploration found = explore(test, {.deviations = 1});
   CHECK(found.failure.value().anomalies == "lost");
-  CHECK(found.failure.value().schedule.at(0).deviation == Deviation::crashed);
+  CHECK(found.failure.value().schedule.at(0).deviation == Deviation::crash_stopped);
   // A late operation, a crash before the request, and one of each node at the end of the window.
   const ExploredTest idle = tiny("echo", "n0 echo 1", 2, {"crash-stop"}, "none");
   CHECK(explore(idle, {.deviations = 1}).levels.at(1).total == 4);

@@ -224,11 +224,11 @@ TEST_CASE("a sweep collects the seeds that fail") {
   CHECK(search_seeds({resolve(broken("echo", "none"))}, {.seeds = 20, .processes = 2}).passed ==
         20);
   const TestOptions bad = broken("echo", "wrong-echo");
-  const SeedResults all =
+  const SeedSearchResult all =
       search_seeds({resolve(bad)}, {.seeds = 4, .keep_going = true, .processes = 2});
   CHECK(all.failed.size() == 4);
   CHECK(all.failed.at(3).starts_with("echo"));
-  const SeedResults first = search_seeds({resolve(bad)}, {.seeds = 1000, .processes = 2});
+  const SeedSearchResult first = search_seeds({resolve(bad)}, {.seeds = 1000, .processes = 2});
   CHECK((!first.failed.empty() && first.failed.size() < 10));
 }
 
@@ -248,20 +248,20 @@ TEST_CASE("a sweep tolerates only a few seeds whose faults left nothing to judge
   paused.time_limit_s = 2;
   paused.faults = {FaultKind::pause};
   paused.nemesis_interval_s = 30;
-  const SeedResults many = search_seeds({resolve(paused)}, {.seeds = 40, .processes = 2});
+  const SeedSearchResult many = search_seeds({resolve(paused)}, {.seeds = 40, .processes = 2});
   CHECK(many.passed > 0);
   REQUIRE(many.failed.size() > 10);
   CHECK(many.failed.begin()->second.starts_with("inconclusive"));
 
   while (!many.failed.contains(paused.seed) || many.failed.contains(paused.seed + 1)) ++paused.seed;
-  const SeedResults one = search_seeds({resolve(paused)}, {.seeds = 2});
+  const SeedSearchResult one = search_seeds({resolve(paused)}, {.seeds = 2});
   CHECK(one.inconclusive == std::set{paused.seed});
   CHECK(one.failed.empty());
   CHECK(search_seeds({resolve(paused)}, {.seeds = 1}).failed.size() == 1);
 }
 
 TEST_CASE("a sweep that passes names the mistakes that --strict would count") {
-  const SeedResults result =
+  const SeedSearchResult result =
       search_seeds({resolve(broken("broadcast", "garbage-read"))}, {.seeds = 2});
   CHECK(result.passed == 2);
   CHECK(result.strict_only.contains("never-broadcast"));

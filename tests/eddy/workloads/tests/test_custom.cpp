@@ -77,7 +77,7 @@ TEST_CASE("the lines that a program prints are requests") {
   const auto client = workload.client;
   FakePort port;
   port.reply({{"type", "join_ok"}});
-  send_setup(port, workload.set_up, [](const auto& error) { CHECK(!error); });
+  send_setup(port, workload.setup, [](const auto& error) { CHECK(!error); });
   port.reply({{"type", "add_ok"}, {"in_reply_to", 1}, {"sum", 8}});
   CHECK(run(client, port, add).value == Json{{"to", 3}, {"amount", 5}, {"sum", 8}});
   port.reply({{"type", "read_ok"}});
@@ -192,7 +192,7 @@ TEST_CASE("many setup requests do not shorten the load") {
     yes '{"type": "read"}')")
                             .make();
   Random random(1);
-  CHECK(workload.set_up.size() == 1000);
+  CHECK(workload.setup.size() == 1000);
   for (int i = 0; i < 3; ++i) CHECK(workload.next(0, random).f == "read");
 }
 

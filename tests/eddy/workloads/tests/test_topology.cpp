@@ -13,7 +13,7 @@ bool sets_up(FakePort& port, const std::string& topology, int node_count) {
   options.topology = topology;
   for (int i = 0; i < node_count; ++i) options.nodes.push_back("n" + std::to_string(i));
   std::vector<bool> results;
-  send_setup(port, find_workload("broadcast").make(options).set_up,
+  send_setup(port, find_workload("broadcast").make(options).setup,
              [&](const auto& error) { results.push_back(!error); });
   REQUIRE(results.size() == 1);
   return results[0];
