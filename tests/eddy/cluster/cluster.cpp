@@ -78,8 +78,7 @@ void Cluster::set_init_timeout(Member& member) {
   member.init_timeout = loop_.after(10s, [&member] {
     std::string hint = "does it flush its output, and end each message with a newline?";
     if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1";
-    member.host->fail(FailureKind::init_unanswered,
-                      fmt::format("did not reply to init within 10 s\n  ({})", hint),
+    member.host->fail(fmt::format("did not reply to init within 10 s\n  ({})", hint),
                       member.wrong_reply);
   });
 }
@@ -160,8 +159,7 @@ void Cluster::handle_output(Member& member, Message message) {
   }
   for (const std::string& name : {message.src, message.dest})
     if (!network_.has_endpoint(name))
-      sender.fail(FailureKind::unknown_destination,
-                  fmt::format("sent a message with an unknown `{}`, '{}'{}",
+      sender.fail(fmt::format("sent a message with an unknown `{}`: '{}'{}",
                               name == message.src ? "src" : "dest", name, maelstrom_continues),
                   dump_json(message));
   if (message.src != sender.id()) violations_.spoofed_senders.try_emplace(sender.id(), message);
@@ -174,7 +172,7 @@ void Cluster::check_for_flood(NodeHost& sender, const Message& message) {
   std::size_t waiting = network_.queued_for(dest);
   const auto fail = [&](const std::string& details) {
     const std::string queue = fmt::format("{} messages are queued for {}", waiting, dest);
-    sender.fail(FailureKind::flood, "floods the network: " + queue + details, dump_json(message));
+    sender.fail("flooded the network: " + queue + details, dump_json(message), FailureKind::flood);
   };
   if (waiting > max_queued) fail("");
   if (const auto receiver = members_.find(dest); receiver != members_.end())
@@ -202,8 +200,7 @@ void Cluster::silence_if_misbehaving(Member& member, const Message& message) {
   };
   const bool is_empty_line = message.src.empty() && message.dest.empty();
   if (is_empty_line && member.awaits_init_ok())
-    member.host->fail(FailureKind::empty_line,
-                      "printed an empty line before it replied to `init`" + maelstrom_continues);
+    member.host->fail("printed an empty line before it replied to `init`" + maelstrom_continues);
   if (is_empty_line)
     return silence("printed an empty line", "End each message with one newline, not two");
   if (message.dest == init_client && !member.awaits_init_ok() &&
@@ -231,8 +228,7 @@ void Cluster::handle_init_reply(const Message& reply) {
   const auto entry = members_.find(reply.src);
   if (entry == members_.end() || entry->second.state != NodeState::replied) return;
   if (type_of(reply.body) != "init_ok")
-    entry->second.host->fail(FailureKind::no_init_ok, "did not reply to init with init_ok",
-                             dump_json(reply));
+    entry->second.host->fail("did not reply to init with init_ok", dump_json(reply));
   entry->second.state = NodeState::up;
   deliver_waiting(entry->second);
   network_.deliver_backlog(entry->first);

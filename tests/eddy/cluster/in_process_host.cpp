@@ -23,7 +23,7 @@ void InProcessHost::start() {
   } catch (const std::system_error&) {
     throw;  // the machine failed, not the node
   } catch (const std::exception& error) {
-    fail(FailureKind::broken_start, std::string("did not start: ") + error.what());
+    fail(std::string("did not start: ") + error.what());
   }
   last_step_ = clock_.to_local(loop_.now());
 }
@@ -78,8 +78,7 @@ void InProcessHost::run_step(const std::function<void()>& step) {
     step();
   } catch (const glomers::InvariantError& error) {
     node_->log(error.what());
-    fail(FailureKind::broken_invariant, "violated an invariant: " + error.invariant, "",
-         error.invariant);
+    fail("violated the invariant '" + error.invariant + "'", "", FailureKind::death);
   }
   last_step_ = node_->now();
   for (Message& message : node_->take_output()) on_message_(std::move(message));

@@ -59,8 +59,7 @@ std::deque<std::string> NodeLog::last_lines() const {
   return lines;
 }
 
-void NodeHost::fail(FailureKind kind, const std::string& cause, const std::string& line,
-                    const std::string& invariant) {
+void NodeHost::fail(const std::string& cause, const std::string& line, FailureKind kind) {
   read_log();
   std::deque<std::string> log_lines = log_.last_lines();
   for (std::string& log_line : log_lines) log_line = escape_controls(abbreviate(log_line));
@@ -71,7 +70,7 @@ void NodeHost::fail(FailureKind kind, const std::string& cause, const std::strin
   else
     text += (line.empty() ? "; it wrote to stderr: " : "\n  it wrote to stderr: ") +
             join(log_lines, "\n    ");
-  throw NodeFailure(kind, id_, text, invariant);
+  throw NodeFailure(id_, text, kind);
 }
 
 }  // namespace eddy

@@ -20,43 +20,22 @@ namespace eddy {
 
 using glomers::Message;
 
-/// How a node ended a test early. Shrinking preserves the kind.
-enum class FailureKind {
-  // It did not start.
-  broken_start,
-  init_unanswered,
-  no_init_ok,
-  setup_failed,
-  // It died.
-  exited,
-  killed,
-  closed_output,
-  broken_invariant,
-  // It violated the protocol.
-  empty_line,
-  no_newline,
-  not_a_message,
-  unknown_destination,
-  // It exceeded one of eddy's limits.
-  flood,
-  input_unread,
-  unreadable_file,
-  endless_computation,
-  endless_events,
-};
+/// The failures that diagnosis and shrinking treat specially.
+enum class FailureKind { death, endless_computation, flood, other };
 
 /// A node exited, failed to start, or violated the protocol. what() is a message for the user.
 struct NodeFailure : std::runtime_error {
-  NodeFailure(FailureKind what_kind, const std::string& id, const std::string& text,
-              const std::string& broken = "")
+  /// `text` follows the node's name. Details that vary between trials must come after a colon, a
+  /// semicolon or a newline.
+  NodeFailure(const std::string& id, const std::string& text, FailureKind how = FailureKind::other)
       : std::runtime_error("node " + id + ' ' + text),
-        kind(what_kind),
+        kind(how),
         node(id),
-        invariant(broken) {}
+        cause(text.substr(0, text.find_first_of(":;\n"))) {}
 
   FailureKind kind;
   std::string node;
-  std::string invariant;  ///< for FailureKind::broken_invariant
+  std::string cause;  ///< the text without its details; shrinking preserves it
 };
 
 /// Appended to the cause of a failure for which Maelstrom does not end the test.
@@ -126,8 +105,8 @@ class NodeHost {
   virtual std::string note() const { return ""; }
 
   /// Throws a NodeFailure that shows the cause, any offending output, and the end of the log.
-  [[noreturn]] void fail(FailureKind kind, const std::string& cause, const std::string& line = "",
-                         const std::string& invariant = "");
+  [[noreturn]] void fail(const std::string& cause, const std::string& line = "",
+                         FailureKind kind = FailureKind::other);
 
  protected:
   /// Appends the node's new output to the log.

@@ -96,8 +96,7 @@ void ProcessHost::deliver(const Message& message) {
   ++unwritten_lines_;
   const std::size_t waiting = to_write_.size() - written_;
   if (waiting > max_unread_input_bytes)
-    fail(FailureKind::input_unread,
-         fmt::format("does not read its input: {} bytes are queued", waiting));
+    fail(fmt::format("stopped reading its input: {} bytes are queued", waiting));
   loop_.watch(input_fd_, POLLOUT, [this] { write_input(); });
 }
 
@@ -122,8 +121,7 @@ void ProcessHost::read_output() {
   if (partial_line_.find('\n', searched) != std::string::npos)
     for (const std::string& line : take_lines(partial_line_)) handle_line(line);
   if (partial_line_.size() > max_output_line_bytes)
-    fail(FailureKind::no_newline,
-         fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
+    fail(fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
          partial_line_);
   if (has_ended) handle_exit();
 }
@@ -137,7 +135,7 @@ void ProcessHost::handle_line(const std::string& line) {
     std::string cause = fmt::format("printed a line that is not a message: {}", error.what());
     if (!line.starts_with('{'))
       cause += "\n  standard output is for messages only: print other text to standard error";
-    fail(FailureKind::not_a_message, cause + maelstrom_continues, line);
+    fail(cause + maelstrom_continues, line);
   }
   if (has_trailing_text && note_.empty())
     note_ =
@@ -160,14 +158,12 @@ void ProcessHost::handle_exit() {
   if (!is_running()) return;  // a fault has killed it meanwhile
   const std::string line = partial_line_;
   const int status = shut_down(/*is_exiting=*/true);  // the output closes just before the exit
-  if (WIFEXITED(status))
-    fail(FailureKind::exited, fmt::format("exited with status {}", WEXITSTATUS(status)), line);
+  const auto die = [&](const std::string& cause) { fail(cause, line, FailureKind::death); };
+  if (WIFEXITED(status)) die(fmt::format("exited with status {}", WEXITSTATUS(status)));
   const int signal_number = WTERMSIG(status);
   if (signal_number == SIGKILL)  // by end_process(), or by the kernel
-    fail(FailureKind::closed_output, "closed its standard output, or was killed (out of memory?)",
-         line);
-  fail(FailureKind::killed,
-       fmt::format("was killed by signal {} ({})", signal_number, strsignal(signal_number)), line);
+    die("closed its standard output, or was killed (out of memory?)");
+  die(fmt::format("was killed by signal {} ({})", signal_number, strsignal(signal_number)));
 }
 
 void ProcessHost::close_file(int& fd) {

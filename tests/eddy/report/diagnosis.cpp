@@ -265,10 +265,8 @@ void explain_timeouts(const Trial& trial, TrialResult& result) {
 
 /// If a node died, appends the last message that it received to the error.
 void add_last_message(const MessageLog& log, TrialResult& result) {
-  using enum FailureKind;
-  static const std::vector deaths = {exited, killed, closed_output, broken_invariant,
-                                     endless_computation};
-  if (!result.node_failure || !contains(deaths, *result.node_failure)) return;
+  if (!result.ended_by(FailureKind::death) && !result.ended_by(FailureKind::endless_computation))
+    return;
   Explanation& failure = result.explanations.front();
   const LoggedMessage* last = nullptr;
   for (const LoggedMessage& message : log.messages())

@@ -158,8 +158,7 @@ TrialResult result_of_error(const Test& test, const std::exception& error) {
   result.error = error.what();
   result.notes = option_notes(test);
   if (const auto* const failure = dynamic_cast<const NodeFailure*>(&error)) {
-    result.node_failure = failure->kind;
-    result.broken_invariant = failure->invariant;
+    result.node_failure = *failure;
     result.explanations = {{{"node failure", result.error, {}, {failure->node}}, "error"}};
   }
   return result;
@@ -181,8 +180,8 @@ std::string TrialResult::why() const {
 bool TrialResult::fails_like(const TrialResult& other) const {
   for (const std::string& kind : anomalies())
     if (!workload.findings.contains(kind) && !other.anomalies().contains(kind)) return false;
-  return verdict == other.verdict && node_failure == other.node_failure &&
-         broken_invariant == other.broken_invariant && first_anomaly() == other.first_anomaly();
+  if (node_failure && other.node_failure) return node_failure->cause == other.node_failure->cause;
+  return verdict == other.verdict && first_anomaly() == other.first_anomaly();
 }
 
 std::set<std::int64_t> Trial::mentioned_ops() const {

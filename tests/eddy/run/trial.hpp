@@ -24,9 +24,9 @@ struct TrialResult : HistoryResult {
   /// Whether faults account for the operations that never succeeded.
   bool is_explained_by_faults = false;
   std::string error = {};                        ///< why the trial ended early, if it did
-  std::optional<FailureKind> node_failure = {};  ///< set if a node caused the error
-  std::string broken_invariant = {};             ///< for FailureKind::broken_invariant
+  std::optional<NodeFailure> node_failure = {};  ///< set if a node caused the error
 
+  bool ended_by(FailureKind kind) const { return node_failure && node_failure->kind == kind; }
   /// A trial is inconclusive if faults left too little to check, and nothing else is wrong. That
   /// requires a fault during or shortly before each operation of a type that never succeeded. An
   /// explored trial's main phase counts as a fault.
@@ -75,7 +75,7 @@ FaultCounts count_effective_faults(const Trial& trial);
 /// Checks a trial that ran to completion.
 TrialResult check_trial(const Trial& trial);
 
-/// Returns the outcome of a trial that the error aborted. The error may be a NodeFailure.
+/// Returns the result of a trial that ended with this error, which may be a NodeFailure.
 TrialResult result_of_error(const Test& test, const std::exception& error);
 
 /// Adds a note about those of the test's faults that are not among the `effective` ones, if any.

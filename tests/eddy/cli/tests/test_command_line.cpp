@@ -37,7 +37,7 @@ TEST_CASE("the exit status of a test is the verdict") {
   CHECK(eddy.run(simulated + "-w echo --rate 50 -- --bug wrong-echo") == 1);
   CHECK(eddy.run(simulated + "-w broadcast --rate 0") == 2);
   CHECK(eddy.run(simulated + "-w echo -- --bug unknown-destination") == 255);
-  CHECK(contains(eddy.output(), "unknown `dest`, 'n99'"));
+  CHECK(contains(eddy.output(), "unknown `dest`: 'n99'"));
 }
 
 TEST_CASE("bad arguments have a status of their own, and are named") {

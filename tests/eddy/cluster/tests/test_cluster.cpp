@@ -175,7 +175,7 @@ TEST_CASE("a message from or to an unknown name is a failure") {
   nodes.run_for(1s);
   const Json hello = {{"type", "hello"}};
   CHECK_THROWS_WITH(nodes.n1->send({"n1", "n7", hello}),
-                    ContainsSubstring("sent a message with an unknown `dest`, 'n7'") &&
+                    ContainsSubstring("sent a message with an unknown `dest`: 'n7'") &&
                         ContainsSubstring(R"("type":"hello")"));
   CHECK_THROWS_AS(nodes.n1->send({"n7", "n1", hello}), NodeFailure);
 }
@@ -200,7 +200,7 @@ TEST_CASE("a flood of one message is found much sooner") {
       test.n1->send({"n1", "n0", {{"type", "retry"}, {"msg_id", i}}});
   };
   CHECK_THROWS_WITH(
-      flood(), ContainsSubstring("floods the network") && ContainsSubstring("the same `retry`"));
+      flood(), ContainsSubstring("flooded the network") && ContainsSubstring("the same `retry`"));
 }
 
 TEST_CASE("a node may send messages in the name of others, which is recorded") {

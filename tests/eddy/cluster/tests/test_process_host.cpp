@@ -108,7 +108,7 @@ TEST_CASE("endless output and unread input are bounded", "[.slow]") {
   const auto flood = [&] {
     for (int mib = 0; mib < 300; ++mib) sleeper.host.deliver(one_mib);
   };
-  CHECK_THROWS_WITH(flood(), ContainsSubstring("n0 does not read its input"));
+  CHECK_THROWS_WITH(flood(), ContainsSubstring("n0 stopped reading its input"));
 }
 
 TEST_CASE("writing a long backlog takes linear time", "[.slow]") {

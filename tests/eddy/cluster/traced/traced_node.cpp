@@ -202,8 +202,7 @@ void TracedNode::use_disk(const std::function<void(Disk&)>& use) {
     if (disk_) use(*disk_);
   } catch (const std::filesystem::filesystem_error& error) {
     const std::string name = abbreviate(error.path1().lexically_relative(working_directory));
-    fail(FailureKind::unreadable_file,
-         fmt::format("has a file or directory that power-failure cannot copy: {}: {}", name,
+    fail(fmt::format("has a file or directory that power-failure cannot copy: {}: {}", name,
                      error.code().message()));
   }
 }

@@ -113,10 +113,10 @@ class SpinDetector {
     const bool all_compute = std::ranges::all_of(
         node.threads(), [&](const auto& t) { return usage_[t->tid].cpu > Time(0); });
     if (all_compute && usage.cpu > max_cpu)
-      node.fail(FailureKind::endless_computation,
-                fmt::format("appears to be in an infinite loop: it used {} s of CPU time without a "
+      node.fail(fmt::format("appears to be in an infinite loop: it used {} s of CPU time without a "
                             "blocking system call (if it needs more, leave out --simulate)",
-                            max_cpu / 1s));
+                            max_cpu / 1s),
+                "", FailureKind::endless_computation);
     if (node.threads().size() == 1) return {};
     // Keep the pause short, so that a long computation is not slower in virtual than in real time.
     if (usage.cpu >= time_slices_[&node])

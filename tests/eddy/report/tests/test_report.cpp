@@ -224,7 +224,7 @@ TEST_CASE("the failure of a node that died names the last message that it receiv
   Trial trial;
   TrialResult& results = trial.result;
   results.error = "n0 exited";
-  results.node_failure = FailureKind::exited;
+  results.node_failure = NodeFailure("n0", "exited", FailureKind::death);
   results.explanations.push_back({{"node failure", "", {}, {"n0"}}, "error"});
   trial.result = diagnose(trial, log);
   CHECK(contains(results.error, R"(received, from c2: {"type":"poll"})"));

@@ -41,7 +41,7 @@ TEST_CASE("a process that breaks the rules ends the test with the reason") {
   CHECK(contains(exit, "this node has had enough"));
   CHECK(contains(failure("broken-invariant"), "this node has no bug"));
   CHECK(contains(failure("garbage"), "offending output: this is no JSON"));
-  CHECK(contains(failure("unknown-destination"), "unknown `dest`, 'n99'"));
+  CHECK(contains(failure("unknown-destination"), "unknown `dest`: 'n99'"));
   CHECK(contains(failure("refused-init"), "did not reply to init with init_ok"));
   CHECK(contains(failure("no such bug"), "exited with status 254"));
 }

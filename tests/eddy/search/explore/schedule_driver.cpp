@@ -428,8 +428,7 @@ class ScheduleDriver : public TrialDriver {
   /// Releases the messages that were waiting for this event.
   void after_event(const std::string& member, bool is_timer) {
     if (++log_.events > max_events)
-      throw NodeFailure(FailureKind::endless_events, member,
-                        "never stops sending messages and setting timers");
+      throw NodeFailure(member, "never stops sending messages and setting timers");
     const std::size_t released = std::erase_if(deferred_, [&](const Deferred& each) {
       return each.receiver == member && (is_timer || !each.until_timer);
     });

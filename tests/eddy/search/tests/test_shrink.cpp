@@ -121,7 +121,7 @@ TEST_CASE("tests that are unknown or end with a node's failure are shrunk, too")
   options.node_count = 5;
   CHECK(shrunk(options).test.node_count == 1);
   const Shrunk failed = shrunk(failing("echo", "unknown-destination"));
-  CHECK(contains(format_summary(failed.trial.result), "unknown `dest`, 'n99'"));
+  CHECK(contains(format_summary(failed.trial.result), "unknown `dest`: 'n99'"));
   CHECK(failed.operations == 1);
 }
 
