@@ -3,8 +3,6 @@
 #include <stdexcept>
 #include <utility>
 
-#include "tests/eddy/check/built_in.hpp"
-
 namespace eddy {
 namespace {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/check/propagation.hpp"
 

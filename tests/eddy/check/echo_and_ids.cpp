@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/checker.hpp"
 
 namespace eddy {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/propagation.hpp"
 
 namespace eddy {

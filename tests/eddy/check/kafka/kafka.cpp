@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/kafka/kafka_history.hpp"
 #include "tests/eddy/check/propagation.hpp"
 #include "tests/eddy/check/txn/cycles.hpp"

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/lin_kv/linearizability.hpp"
 
 namespace eddy {

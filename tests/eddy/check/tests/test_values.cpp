@@ -1,5 +1,5 @@
 #include "tests/catch.hpp"
-#include "tests/eddy/check/built_in.hpp"
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/findings.hpp"
 
 using namespace eddy;

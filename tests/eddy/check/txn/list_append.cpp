@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/txn/anomalies.hpp"
 
 namespace eddy {

@@ -4,7 +4,6 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/built_in.hpp"
 #include "tests/eddy/check/propagation.hpp"
 #include "tests/eddy/check/txn/anomalies.hpp"
 
