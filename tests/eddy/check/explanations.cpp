@@ -39,7 +39,7 @@ int rank_of(const Explanation& each) {
   static const Strings causes = {finding_kind::mismatched_reply, finding_kind::silenced,
                                  malformed_reply};
   if (each.source == causes_source || contains(causes, each.kind)) return 0;
-  return each.subject.symptom == Symptom::unwritten_value ? 1 : 2;
+  return each.symptom == Symptom::unwritten_value ? 1 : 2;
 }
 
 /// Returns the findings to explain, most relevant first.
@@ -51,8 +51,8 @@ std::vector<Explanation> all_findings(const History& history, const CheckResult&
       for (const Finding& finding : findings) {
         // Possible causes are shown even without --strict.
         const bool is_cause = source == causes_source || kind == finding_kind::mismatched_reply ||
-                              finding.subject.symptom == Symptom::unwritten_value;
-        if (is_cause || !finding.is_strict_only()) all.push_back({finding, source});
+                              finding.symptom == Symptom::unwritten_value;
+        if (is_cause || !finding.strict_only) all.push_back({finding, source});
       }
   };
   for (const Verdict verdict : {Verdict::invalid, Verdict::unknown}) {
@@ -121,7 +121,8 @@ std::vector<Explanation> explain(const History& history, const CheckResult& work
   const std::vector<FaultSpan> faults = fault_spans(history);
   for (Explanation each : findings) {
     std::vector<Operation> operations;
-    for (const std::int64_t index : std::set(each.op_indices.begin(), each.op_indices.end())) {
+    const std::vector<std::int64_t>& indices = each.sentence.op_indices;
+    for (const std::int64_t index : std::set(indices.begin(), indices.end())) {
       const auto& [op, partner] = pairs[find_op(history, index) - history.data()];
       const Op& other = partner ? *partner : op;
       operations.push_back(op.type == OpType::invoke ? Operation{op, other} : Operation{other, op});
@@ -134,15 +135,13 @@ std::vector<Explanation> explain(const History& history, const CheckResult& work
           fmt::format("and {} more operations", operations.size() - max_evidence));
     each.active_faults = describe_faults(faults, operations);
 
-    const auto known = std::ranges::find_if(explanations, [&](const Explanation& other) {
-      return other.source == each.source && other.kind == each.kind && other.nodes == each.nodes &&
-             other.op_indices.size() == each.op_indices.size() &&
+    const auto is_similar = [&](const Explanation& other) {
+      return other.source == each.source && other.kind == each.kind &&
+             other.sentence.nodes == each.sentence.nodes &&
+             other.sentence.op_indices.size() == indices.size() &&
              other.active_faults == each.active_faults;
-    });
-    if (known == explanations.end())
-      explanations.push_back(std::move(each));
-    else
-      known->count += each.count;
+    };
+    if (std::ranges::none_of(explanations, is_similar)) explanations.push_back(std::move(each));
   }
   return explanations;
 }
@@ -166,11 +165,11 @@ Sentence summarize_errors(const History& history, const std::string& f) {
 }
 
 std::string title_of(const std::string& kind, std::size_t count) {
-  return count == 1 ? kind : fmt::format("{} ({} like this)", kind, count);
+  return count == 1 ? kind : fmt::format("{} ({} in all)", kind, count);
 }
 
 Strings format_explanation(const Explanation& explanation) {
-  Strings lines = {explanation.text};
+  Strings lines = {explanation.sentence.text};
   if (!explanation.cause.empty()) lines.insert(lines.begin(), explanation.cause);
   lines[0].insert(0, title_of(explanation.kind, explanation.count) + ": ");
   lines.insert(lines.end(), explanation.evidence.begin(), explanation.evidence.end());

@@ -25,7 +25,7 @@ inline constexpr char causes_source[] = "causes";  ///< may explain anomalies, b
 using ChecksByName = std::map<std::string, CheckResult>;
 
 /// Returns the findings of all failed checks: possible causes first, then the workload's findings,
-/// then the others. Findings with the same kind, nodes and faults are merged.
+/// then the others. Of findings with the same kind, nodes and faults, it keeps the first.
 std::vector<Explanation> explain(const History& history, const CheckResult& workload,
                                  const ChecksByName& other_checks);
 
@@ -36,7 +36,7 @@ Sentence summarize_errors(const History& history, const std::string& f);
 /// Formats an explanation for the terminal: its cause, text, evidence and active faults.
 Strings format_explanation(const Explanation& explanation);
 
-/// Returns "lost", or "lost (8 like this)".
+/// Returns "lost", or "lost (8 in all)".
 std::string title_of(const std::string& kind, std::size_t count);
 
 }  // namespace eddy

@@ -11,8 +11,8 @@ Sentence& Sentence::operator+=(const Sentence& more) {
 }
 
 void Sentence::add_mentions(const Sentence& other) {
-  if (subject.key.is_null()) subject.key = other.subject.key;
-  if (subject.value.is_null()) subject.value = other.subject.value;
+  if (key.is_null()) key = other.key;
+  if (value.is_null()) value = other.value;
   for (std::size_t i = 0; i < other.op_indices.size(); ++i) {
     if (contains(op_indices, other.op_indices[i])) continue;
     op_indices.push_back(other.op_indices[i]);
@@ -34,13 +34,13 @@ Sentence client_of(const Op& op) {
 
 Sentence mention_key(const Json& key) {
   Sentence sentence = short_json(key);
-  sentence.subject.key = key;
+  sentence.key = key;
   return sentence;
 }
 
 Sentence mention_value(const Json& value) {
   Sentence sentence = short_json(value);
-  sentence.subject.value = value;
+  sentence.value = value;
   return sentence;
 }
 
@@ -49,16 +49,16 @@ Json to_json(Verdict verdict) {
 }
 
 Json to_json(const Finding& finding) {
+  const Sentence& sentence = finding.sentence;
   Json json = {{"kind", finding.kind},
-               {"op-indices", finding.op_indices},
-               {"nodes", finding.nodes},
-               {"text", finding.text},
+               {"op-indices", sentence.op_indices},
+               {"nodes", sentence.nodes},
+               {"text", sentence.text},
                {"count", finding.count}};
-  const auto& [key, value, symptom] = finding.subject;
-  if (!key.is_null()) json["key"] = key;
-  if (!value.is_null()) json["value"] = value;
-  if (symptom == Symptom::cycle) json["cycle"] = true;
-  if (finding.is_strict_only()) json["strict-only"] = true;
+  if (!sentence.key.is_null()) json["key"] = sentence.key;
+  if (!sentence.value.is_null()) json["value"] = sentence.value;
+  if (finding.symptom == Symptom::cycle) json["cycle"] = true;
+  if (finding.strict_only) json["strict-only"] = true;
   return json;
 }
 
@@ -71,48 +71,45 @@ Json to_json(const CheckResult& result) {
 }
 
 void CheckResult::add(const std::string& kind, const Sentence& sentence, Symptom symptom,
-                      Severity severity) {
+                      Verdict verdict, bool strict_only) {
   constexpr std::size_t max_examples = 8;
   std::vector<Finding>& examples = findings[kind];
-  if (examples.size() == max_examples) {
-    ++examples.back().count;
-    return;
-  }
-  const Subject subject = {sentence.subject.key, sentence.subject.value, symptom};
-  examples.push_back({kind, sentence.text, sentence.op_indices, sentence.nodes, subject, severity});
+  if (!examples.empty()) ++examples.front().count;
+  if (examples.size() < max_examples)
+    examples.push_back({kind, sentence, symptom, verdict, strict_only});
 }
 
 void CheckResult::add_strict_only(const std::string& kind, const Sentence& sentence,
                                   Symptom symptom) {
-  add(kind, sentence, symptom, Severity::strict_only);
+  add(kind, sentence, symptom, Verdict::invalid, /*strict_only=*/true);
 }
 
 void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Symptom symptom) {
   for (auto& [kind, examples] : findings)
-    for (Finding& finding : examples) finding.severity = Severity::strict_only;
-  add(error, sentence, symptom, Severity::unknown);
+    for (Finding& finding : examples) {
+      finding.verdict = Verdict::invalid;
+      finding.strict_only = true;
+    }
+  add(error, sentence, symptom, Verdict::unknown);
   metrics["error"] = error;
 }
 
 Verdict CheckResult::verdict() const {
-  Severity worst = Severity::harmless;
+  Verdict worst = Verdict::valid;
   for (const auto& [kind, examples] : findings)
-    for (const Finding& finding : examples) worst = std::max(worst, finding.severity);
-  if (worst == Severity::harmless) return Verdict::valid;
-  return worst == Severity::unknown ? Verdict::unknown : Verdict::invalid;
+    for (const Finding& finding : examples)
+      if (!finding.strict_only) worst = std::max(worst, finding.verdict);
+  return worst;
 }
 
 std::size_t CheckResult::count(const std::string& kind) const {
-  std::size_t count = 0;
-  if (const auto found = findings.find(kind); found != findings.end())
-    for (const Finding& finding : found->second) count += finding.count;
-  return count;
+  return findings.contains(kind) ? findings.at(kind).front().count : 0;
 }
 
 Strings CheckResult::kinds() const {
   Strings names;
   for (const auto& [kind, examples] : findings)
-    if (!examples.front().is_strict_only()) names.push_back(kind);
+    if (!examples.front().strict_only) names.push_back(kind);
   return names;
 }
 

@@ -23,20 +23,13 @@ enum class Symptom {
   cycle,            ///< the operations form a cycle; key and value belong to one step
 };
 
-/// The subject of a finding, for the report and the shrinker. Null means "does not apply".
-struct Subject {
-  Json key = nullptr;
-  Json value = nullptr;
-  Symptom symptom = Symptom::other;
-};
-
 /// Text that records which operations, key and value it mentions, so that a report can show them.
 class Sentence {
-  static std::string printable(const Json& value) { return short_json(value); }
+  static std::string printable(const Json& json) { return short_json(json); }
   static std::string printable(const Sentence& sentence) { return sentence.text; }
   template <class T>
-  static const T& printable(const T& value) {
-    return value;
+  static const T& printable(const T& other) {
+    return other;
   }
   template <class T>
   using Printable = decltype(printable(std::declval<const T&>()));
@@ -59,9 +52,10 @@ class Sentence {
   friend Sentence operator+(Sentence sentence, const Sentence& more) { return sentence += more; }
 
   std::string text;
-  std::vector<std::int64_t> op_indices;  ///< their indices, in order of first mention
-  Strings nodes;                         ///< the node of each; empty if the history has no nodes
-  Subject subject;                       ///< the first key and the first value that it mentions
+  std::vector<std::int64_t> op_indices;  ///< of the mentioned operations, in order of first mention
+  Strings nodes;                         ///< the nodes that it mentions: usually one per operation
+  Json key;                              ///< the first key that it mentions, or null
+  Json value;                            ///< the first value that it mentions, or null
 
  private:
   void add_mentions(const Sentence& other);
@@ -84,25 +78,14 @@ enum class Verdict { valid, unknown, invalid };
 /// Returns true, "unknown" or false, as in Maelstrom's results.
 Json to_json(Verdict verdict);
 
-/// A finding's effect on the verdict, in increasing order.
-enum class Severity {
-  strict_only,  ///< Maelstrom overlooks it: invalid with --strict, and otherwise valid
-  harmless,     ///< Maelstrom reports it, but the history is valid
-  unknown,      ///< the history cannot be checked
-  invalid,
-};
-
 /// An anomaly that a checker found.
 struct Finding {
-  std::string kind;                      ///< "lost", "G1a"
-  std::string text;                      ///< one or more sentences
-  std::vector<std::int64_t> op_indices;  ///< indices of the operations that the text mentions
-  Strings nodes;                         ///< the nodes of these operations, if known
-  Subject subject = {};
-  Severity severity = Severity::invalid;
-  std::size_t count = 1;  ///< the number of findings that this one represents
-
-  bool is_strict_only() const { return severity == Severity::strict_only; }
+  std::string kind;  ///< "lost", "G1a"
+  Sentence sentence;
+  Symptom symptom = Symptom::other;
+  Verdict verdict = Verdict::invalid;  ///< what follows from it; valid if it is harmless
+  bool strict_only = false;            ///< Maelstrom overlooks it, so it counts only with --strict
+  std::size_t count = 1;               ///< for the first of its kind, the number of all of them
 };
 
 Json to_json(const Finding& finding);
@@ -122,13 +105,13 @@ struct CheckResult {
   std::map<std::string, std::string> summaries = {};  ///< one-line texts for the terminal, by label
 
   void add(const std::string& kind, const Sentence& sentence, Symptom symptom = {},
-           Severity severity = Severity::invalid);
+           Verdict verdict = Verdict::invalid, bool strict_only = false);
   void add_strict_only(const std::string& kind, const Sentence& sentence, Symptom symptom = {});
   /// Makes the verdict unknown, for a history on which Maelstrom's checker throws. Sets the metric
   /// "error". Earlier findings become strict-only.
   void set_unknown(const std::string& error, const Sentence& sentence, Symptom symptom = {});
 
-  /// Returns the verdict that follows from the most severe finding.
+  /// Returns the verdict that follows from the worst finding that is not strict-only.
   Verdict verdict() const;
   /// Returns the number of findings of this kind, including those that were not kept.
   std::size_t count(const std::string& kind) const;

@@ -18,9 +18,7 @@ bool is_rejection(const Op& op) {
 /// Makes strict-only findings count like all others.
 void promote_strict_findings(CheckResult& result) {
   for (auto& [kind, findings] : result.findings)
-    for (Finding& finding : findings)
-      if (finding.is_strict_only())  // a kind that ends in -unknown could not be checked
-        finding.severity = kind.ends_with("-unknown") ? Severity::unknown : Severity::invalid;
+    for (Finding& finding : findings) finding.strict_only = false;
 }
 
 CheckResult check_reply_format(const History& history) {
@@ -139,7 +137,7 @@ HistoryResult check_history(const Checker& checker, const History& history,
   if (strict) promote_strict_findings(workload);
   if (results.passed() && workload.verdict() == Verdict::valid && results.stats.empty())
     workload.add("no-operations", "no operation completed, so there is nothing to check.", {},
-                 strict ? Severity::invalid : Severity::strict_only);
+                 Verdict::invalid, /*strict_only=*/!strict);
   results.verdict = std::max(results.verdict, workload.verdict());
   results.explanations = explain(history, workload, results.other_checks);
   return results;
@@ -166,9 +164,10 @@ std::map<std::string, std::string> HistoryResult::strict_only_notes() const {
   std::map<std::string, std::string> notes;
   const auto add = [&](const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)
-      if (findings.front().is_strict_only())
-        notes[kind] = fmt::format("--strict would fail this test: {}: {}",
-                                  title_of(kind, result.count(kind)), findings.front().text);
+      if (findings.front().strict_only)
+        notes[kind] =
+            fmt::format("--strict would fail this test: {}: {}", title_of(kind, result.count(kind)),
+                        findings.front().sentence.text);
   };
   add(workload);
   for (const auto& [name, result] : other_checks) add(result);

@@ -207,7 +207,7 @@ CheckResult check_set_full(const std::string& add, const History& history,
   if (lost.empty() && stable.empty())
     result.add("nothing-stable",
                "no read began after a value had been acknowledged, so there is nothing to check.",
-               Symptom::too_little_data, Severity::unknown);
+               Symptom::too_little_data, Verdict::unknown);
   return result;
 }
 

@@ -160,11 +160,11 @@ Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
 
 /// Describes where a kafka message was when a poll skipped it.
 Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation& skip) {
-  const Json& key = skip.subject.key;
-  const Json& value = skip.subject.value;
+  const Json& key = skip.sentence.key;
+  const Json& value = skip.sentence.value;
   const std::vector<Operation> operations = completed_operations(trial.history);
   const auto poll = std::ranges::find_if(operations, [&](const Operation& op) {
-    return op.completion.index == skip.op_indices.front();
+    return op.completion.index == skip.sentence.op_indices.front();
   });
   const auto send = std::ranges::find_if(operations, [&](const Operation& op) {
     return op.invocation.f == "send" && op.invocation.value[0] == Json::array({"send", key, value});
@@ -216,9 +216,10 @@ void explain_no_traffic(const Trial& trial, std::vector<Explanation>& all) {
   if (all.empty() || all[0].source != workload_check) return;
   if (!trial.test.spec->checker.stores_data() || nodes.size() == 1) return;
   if (trial.traffic.server_messages > 0 || all[0].kind == finding_kind::mismatched_reply) return;
-  const char* text =
+  Sentence alone =
       "nodes sent nothing to each other or to services, so each has only its own data.";
-  all.insert(all.begin(), {{"alone", text, {}, nodes}, causes_source});
+  alone.nodes = nodes;
+  all.insert(all.begin(), {{.kind = "alone", .sentence = alone}, causes_source});
 }
 
 /// Reports operations that timed out although no fault was active: as an explanation, or as a note
@@ -259,8 +260,9 @@ void explain_timeouts(const Trial& trial, TrialResult& result) {
   // Frequent timeouts probably caused the other findings, so they are listed first.
   std::vector<Explanation>& explanations = result.explanations;
   const bool are_frequent = 10 * timeouts.size() >= totals[first.f];
-  explanations.insert(are_frequent ? explanations.begin() : explanations.end(),
-                      {{"unanswered", text + '.', {first.index}, {first.node}}, causes_source});
+  explanations.insert(
+      are_frequent ? explanations.begin() : explanations.end(),
+      {{.kind = "unanswered", .sentence = mention(first, text + '.')}, causes_source});
 }
 
 /// If a node died, appends the last message that it received to the error.
@@ -270,13 +272,13 @@ void add_last_message(const MessageLog& log, TrialResult& result) {
   Explanation& failure = result.explanations.front();
   const LoggedMessage* last = nullptr;
   for (const LoggedMessage& message : log.messages())
-    if (message.dest == failure.nodes.front() && !message.received.empty() &&
+    if (message.dest == failure.sentence.nodes.front() && !message.received.empty() &&
         (!last || message.received.back() >= last->received.back()))
       last = &message;
   if (!last || last->src == init_client || log.unrecorded_count() > 0) return;
   result.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                               abbreviate(last->body));
-  failure.text = result.error;
+  failure.sentence.text = result.error;
   failure.message = static_cast<std::size_t>(last - log.messages().data());
 }
 
@@ -295,17 +297,17 @@ TrialResult diagnose(const Trial& trial, const MessageLog& log) {
   if (!log.is_complete() || std::ranges::count(explanations, silenced, &Finding::kind) > 0)
     return result;
   for (Explanation& explanation : explanations) {
-    const auto& [key, value, symptom] = explanation.subject;
+    const Json& value = explanation.sentence.value;
     Cause cause;
-    if (symptom == Symptom::low_sum) {
-      const Op& read = *find_op(trial.history, explanation.op_indices.front());
+    if (explanation.symptom == Symptom::low_sum) {
+      const Op& read = *find_op(trial.history, explanation.sentence.op_indices.front());
       cause = explain_stale_read(log, trial.began, read);
-    } else if (symptom == Symptom::missing_value) {
-      cause = explain_lost_value(log, trial, value, explanation.nodes);
+    } else if (explanation.symptom == Symptom::missing_value) {
+      cause = explain_lost_value(log, trial, value, explanation.sentence.nodes);
       if (cause.text.empty()) cause = explain_lost_value(log, trial, value, trial.test.nodes);
-    } else if (symptom == Symptom::skipped_message) {
+    } else if (explanation.symptom == Symptom::skipped_message) {
       const Cause context = explain_skip(log, trial, explanation);  // not necessarily the cause
-      explanation.text += context.text;
+      explanation.sentence.text += context.text;
       cause.message = context.message;
     }
     explanation.cause = cause.text;

@@ -24,7 +24,7 @@ const std::map<std::string, std::string> metric_paths = {
 
 Json explanation_json(const Explanation& explanation) {
   Json json = to_json(explanation);
-  json.erase("strict-only");  // it is part of the explanation, whatever its severity
+  json.erase("strict-only");  // it is part of the explanation, even without --strict
   json["source"] = explanation.source;
   json["active-faults"] = explanation.active_faults;
   if (!explanation.cause.empty()) json["cause"] = explanation.cause;

@@ -159,7 +159,8 @@ TrialResult result_of_error(const Test& test, const std::exception& error) {
   result.notes = option_notes(test);
   if (const auto* const failure = dynamic_cast<const NodeFailure*>(&error)) {
     result.node_failure = *failure;
-    result.explanations = {{{"node failure", result.error, {}, {failure->node}}, "error"}};
+    result.explanations = {{{.kind = "node failure", .sentence = result.error}, "error"}};
+    result.explanations[0].sentence.nodes = {failure->node};
   }
   return result;
 }
@@ -167,7 +168,7 @@ TrialResult result_of_error(const Test& test, const std::exception& error) {
 TrialResult::Status TrialResult::status() const {
   if (passed()) return Status::passed;
   for (const Explanation& each : explained_anomalies())
-    if (each.subject.symptom != Symptom::too_little_data) return Status::failed;
+    if (each.symptom != Symptom::too_little_data) return Status::failed;
   return is_explained_by_faults && !anomalies().empty() ? Status::inconclusive : Status::failed;
 }
 
@@ -187,7 +188,7 @@ bool TrialResult::fails_like(const TrialResult& other) const {
 std::set<std::int64_t> Trial::mentioned_ops() const {
   std::set<std::int64_t> indices;
   for (const Explanation& each : result.explanations)
-    indices.insert(each.op_indices.begin(), each.op_indices.end());
+    indices.insert(each.sentence.op_indices.begin(), each.sentence.op_indices.end());
   for (const auto& [invocation, completion] : completed_operations(history))
     if (indices.contains(invocation.index) || indices.contains(completion.index))
       indices.insert({invocation.index, completion.index});

@@ -135,7 +135,7 @@ void check_next(const std::string& what, const KafkaOperation& op, const KafkaMe
     Json skipped = Json::array();
     for (auto slot = std::next(from); slot != to; ++slot)
       skipped.push_back(slot->second.messages.front()->value);
-    sentence.subject.value = skipped.front();
+    sentence.value = skipped.front();
     if (what == "poll") symptom = Symptom::skipped_message;
     sentence += Sentence(" and skipped {}.", skipped);
   } else {
@@ -143,8 +143,7 @@ void check_next(const std::string& what, const KafkaOperation& op, const KafkaMe
   }
   if (last_op != &op) sentence += mention(*last_op->completion, "");
   // Other sends may come between those of a transaction.
-  result.add(kind, sentence, symptom,
-             kind == "int-send-skip" ? Severity::harmless : Severity::invalid);
+  result.add(kind, sentence, symptom, kind == "int-send-skip" ? Verdict::valid : Verdict::invalid);
 }
 
 /// poll-skip, nonmonotonic-poll, nonmonotonic-send: the messages that a process polls from a log

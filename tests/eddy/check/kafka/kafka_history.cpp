@@ -131,7 +131,7 @@ Sentence KafkaMessage::name() const {
 
 Sentence mention_log(const std::string& key) {
   Sentence sentence = "key " + abbreviate(key);
-  sentence.subject.key = key;
+  sentence.key = key;
   return sentence;
 }
 

@@ -43,7 +43,7 @@ class KeyChecker {
     } catch (const UncheckableHistory& error) {
       result.add(error.code,
                  Sentence("key {} cannot be checked: {}.", mention_key(key_), error.sentence),
-                 Symptom::other, Severity::unknown);
+                 Symptom::other, Verdict::unknown);
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
     if (has_ignored_reply_) check_strictly(result);
@@ -59,10 +59,11 @@ class KeyChecker {
     if (found.verdict == Verdict::invalid)
       result.add_strict_only("missing-key", strict.describe(found));
     if (found.verdict == Verdict::unknown)
-      result.add_strict_only("missing-key-unknown",
-                             Sentence("cannot check the 'key does not exist' replies for key {}: "
-                                      "too many operations were in flight at once.",
-                                      mention_key(key_)));
+      result.add("missing-key-unknown",
+                 Sentence("cannot check the key-does-not-exist replies for key {}: too many "
+                          "operations were in flight at once.",
+                          mention_key(key_)),
+                 Symptom::other, Verdict::unknown, /*strict_only=*/true);
   }
 
   LinearizabilityResult search() {

@@ -93,7 +93,9 @@ TEST_CASE("kafka's errors are explained") {
       "but offsets must increase.");
   CHECK(first_finding(check_log("1 poll 0 1; 0 send 0 1")) ==
         "G1c-realtime: a message was polled before it could have been sent.");
-  CHECK(check_log("1 poll 0 1; 0 send 0 1").findings.at("G1c-realtime")[0].op_indices.size() == 2);
+  CHECK(check_log("1 poll 0 1; 0 send 0 1")
+            .findings.at("G1c-realtime")[0]
+            .sentence.op_indices.size() == 2);
 }
 
 TEST_CASE("a history that Maelstrom's checker cannot judge is unknown") {

@@ -10,13 +10,13 @@ namespace eddy {
 /// The first finding that is not strict-only, as "G1a: process 1 read 3 ...".
 inline std::string first_finding(const CheckResult& result) {
   const std::vector<std::string> kinds = result.kinds();
-  return kinds.empty() ? "" : kinds[0] + ": " + result.findings.at(kinds[0])[0].text;
+  return kinds.empty() ? "" : kinds[0] + ": " + result.findings.at(kinds[0])[0].sentence.text;
 }
 
 inline std::vector<std::string> strict_only_kinds(const CheckResult& result) {
   std::vector<std::string> kinds;
   for (const auto& [kind, findings] : result.findings)
-    if (findings[0].is_strict_only()) kinds.push_back(kind);
+    if (findings[0].strict_only) kinds.push_back(kind);
   return kinds;
 }
 

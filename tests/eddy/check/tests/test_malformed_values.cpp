@@ -37,7 +37,7 @@ CheckResult check_poll(const char* messages) {
 TEST_CASE("a number that comes back as text is explained") {
   const CheckResult values =
       check_exchanges("broadcast", {{"broadcast", "7", "7"}, {"read", "null", R"(["7"])"}});
-  CHECK(values.findings.at("never-broadcast")[0].text ==
+  CHECK(values.findings.at("never-broadcast")[0].sentence.text ==
         "process 1 read \"7\", which nobody had broadcast.");
   CHECK(contains(first_finding(check_poll(R"([["poll",{"9":[[0,"1"]]}]])")),
                  "nobody is known to have sent message \"1\""));

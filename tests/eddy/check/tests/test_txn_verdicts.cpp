@@ -100,10 +100,10 @@ TEST_CASE("a cycle is explained step by step") {
         "null from key \"x\", which T1 replaced with 1. No order of the transactions "
         "allows this.");
   const CheckResult result = check_script(anomalies[0].history, "read-uncommitted");
-  const Subject& subject = result.findings.at("G0")[0].subject;
-  CHECK(subject.symptom == Symptom::cycle);
-  CHECK(subject.key == "x");
-  CHECK(subject.value == 1);
+  const Finding& cycle = result.findings.at("G0")[0];
+  CHECK(cycle.symptom == Symptom::cycle);
+  CHECK(cycle.sentence.key == "x");
+  CHECK(cycle.sentence.value == 1);
 }
 
 TEST_CASE("other anomalies are explained in a sentence") {

@@ -66,7 +66,8 @@ TEST_CASE("all findings are counted, and the first ones listed") {
   CHECK(findings[0]["nodes"] == Json::array({"n0"}));
   CHECK(findings[1]["text"] == "sentence 0");
   CHECK(findings[1]["value"] == 0);
-  CHECK(findings[8]["count"] == 4);
+  CHECK(findings[1]["count"] == 11);
+  CHECK(findings[8]["count"] == 1);
 }
 
 TEST_CASE("if Maelstrom's checker gives up, what was found before is strict-only") {
@@ -75,6 +76,6 @@ TEST_CASE("if Maelstrom's checker gives up, what was found before is strict-only
   result.set_unknown("a", "a");
   CHECK(result.verdict() == Verdict::unknown);
   CHECK(result.kinds() == std::vector<std::string>{"a"});
-  CHECK(result.findings.at("b")[0].is_strict_only());
+  CHECK(result.findings.at("b")[0].strict_only);
   CHECK(to_json(result)["error"] == "a");
 }

@@ -270,7 +270,7 @@ CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
     result.add("empty-transaction-graph",
                std::string("no transaction depends on another one, so there is nothing to check.") +
                    (history.has_lists ? "" : " Maelstrom calls such a history invalid."),
-               Symptom::too_little_data, history.has_lists ? Severity::unknown : Severity::invalid);
+               Symptom::too_little_data, history.has_lists ? Verdict::unknown : Verdict::invalid);
   }
   if (result.verdict() != Verdict::valid) result.metrics["anomaly-types"] = result.kinds();
   return result;

@@ -18,6 +18,17 @@ using namespace eddy;
 
 namespace {
 
+/// A sentence that mentions these things.
+Sentence about(std::vector<std::int64_t> op_indices, Strings nodes, Json value = {},
+               Json key = {}) {
+  Sentence sentence = "it is";
+  sentence.op_indices = std::move(op_indices);
+  sentence.nodes = std::move(nodes);
+  sentence.value = std::move(value);
+  sentence.key = std::move(key);
+  return sentence;
+}
+
 const Message hello = {"n0", "n1", {{"type", "hello"}}};
 
 /// The log of a network with these faults in which n0 has sent this message to n1.
@@ -59,7 +70,7 @@ std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faul
   trial.history = history;
   for (const int value : {7, 8})
     trial.result.explanations.push_back(
-        {{"lost", "it is", {}, {"n1"}, {nullptr, value, Symptom::missing_value}}, ""});
+        {{"lost", about({}, {"n1"}, value), Symptom::missing_value}, ""});
   MessageLog log;
   log_message(log, {"c1", "n0", {{"type", "broadcast"}, {"message", 7}}}, 0s);
   for (int i = 0; i < attempts; ++i)
@@ -185,7 +196,7 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
     trial.history = Script().read(1, value).history();
     trial.history.back().node = "n1";
     trial.result.explanations.push_back(
-        {{"final-read", "", {1}, {"n1"}, {nullptr, value, Symptom::low_sum}}, ""});
+        {{"final-read", about({1}, {"n1"}, value), Symptom::low_sum}, ""});
     trial.result = diagnose(trial, log);
     return trial.result.explanations[0].cause;
   };
@@ -205,14 +216,15 @@ TEST_CASE("the messages tell where a skipped message was") {
                       .history();
   for (Op& op : trial.history) op.node = "n" + std::to_string(op.process);
   trial.result.explanations.push_back(
-      {{"poll-skip", "", {2}, {"n1"}, {"3", 7, Symptom::skipped_message}}, ""});
+      {{"poll-skip", about({2}, {"n1"}, 7, "3"), Symptom::skipped_message}, ""});
   MessageLog log;
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-3"}, {"value", 7}}}, 5ms);
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-13"}, {"value", 7}}}, 6ms);
   trial.result = diagnose(trial, log);
   const Explanation& skip = trial.result.explanations[0];
-  CHECK(contains(skip.text, "n0 received message 7 before the poll, and acknowledged it after"));
-  CHECK(contains(skip.text, "arrived after the poll: n0 -> lin-kv"));
+  CHECK(contains(skip.sentence.text,
+                 "n0 received message 7 before the poll, and acknowledged it after"));
+  CHECK(contains(skip.sentence.text, "arrived after the poll: n0 -> lin-kv"));
   CHECK(skip.message == 0U);
 }
 
@@ -225,7 +237,7 @@ TEST_CASE("the failure of a node that died names the last message that it receiv
   TrialResult& results = trial.result;
   results.error = "n0 exited";
   results.node_failure = NodeFailure("n0", "exited", FailureKind::death);
-  results.explanations.push_back({{"node failure", "", {}, {"n0"}}, "error"});
+  results.explanations.push_back({{"node failure", about({}, {"n0"})}, "error"});
   trial.result = diagnose(trial, log);
   CHECK(contains(results.error, R"(received, from c2: {"type":"poll"})"));
 }
@@ -233,7 +245,7 @@ TEST_CASE("the failure of a node that died names the last message that it receiv
 TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a named operation") {
   Trial trial;
   trial.history = Script().at_ms(500).invoke(0, "write").at_ms(520).ok(0).history();
-  trial.result.explanations.push_back({{"wrong", "", {1}, {}}, ""});
+  trial.result.explanations.push_back({{"wrong", about({1}, {})}, ""});
   MessageLog log;
   for (int i = 0; i < 500; ++i)
     log_message(log, {"n0", "n1", {{"type", "append"}, {"round", i}, {"term", 1 + i / 400}}},
@@ -255,14 +267,13 @@ TEST_CASE("timeouts that no fault explains are listed first") {
     Trial trial;
     trial.was_explored = was_explored;
     trial.result.verdict = Verdict::invalid;
-    trial.result.explanations.push_back(
-        {{"lost", "", {}, {}, {nullptr, 7, Symptom::missing_value}}, ""});
+    trial.result.explanations.push_back({{"lost", about({}, {}, 7), Symptom::missing_value}, ""});
     trial.history = script.history();
     for (Op& op : trial.history)
       if (op.process != nemesis_process) op.node = "n0";
     trial.history.back().error = "net-timeout";
     trial.result = diagnose(trial, log);
-    return trial.result.explanations[0].text;
+    return trial.result.explanations[0].sentence.text;
   };
   const Script timeout = Script().at_ms(5).invoke(0, "read").at_ms(5000).info(0);
   CHECK(first_explanation(timeout) ==

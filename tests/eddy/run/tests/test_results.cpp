@@ -61,9 +61,10 @@ TEST_CASE("an explanation has the operations, and the faults of their nodes") {
   script.at_ms(3000).fault("start").at_ms(4000).fault("stop-partition");
   const Explanation found = Recorded("broadcast", read_nothing(script)).check().explanations.at(0);
   CHECK(found.kind == "lost");
-  CHECK(found.text == "c1 of n0 did not read value 7, 7.799 s after n1 had acknowledged it.");
-  CHECK(found.op_indices == std::vector<std::int64_t>{6, 2});
-  CHECK(found.nodes == Texts{"n0", "n1"});
+  CHECK(found.sentence.text ==
+        "c1 of n0 did not read value 7, 7.799 s after n1 had acknowledged it.");
+  CHECK(found.sentence.op_indices == std::vector<std::int64_t>{6, 2});
+  CHECK(found.sentence.nodes == Texts{"n0", "n1"});
   CHECK(found.evidence ==
         Texts{"1.201 s: c2 of n1, broadcast 7, ok", "9.000 s: c1 of n0, read -> []"});
   CHECK(found.active_faults ==
@@ -80,7 +81,17 @@ TEST_CASE("similar findings are explained once, with their count") {
   CHECK(results.explanations[0].count == 20);
   const std::string text = format_summary(results);
   CHECK(text.starts_with(
-      "verdict     INVALID\nwhy         lost (20 like this): c1 of n0 did not read "));
+      "verdict     INVALID\nwhy         lost (20 in all): c1 of n0 did not read "));
+}
+
+TEST_CASE("the first explanation of a kind counts all of its findings, whatever their nodes") {
+  Script script;
+  for (int value = 0; value < 20; ++value)
+    script = broadcast(script, 1000 + 10 * value, 1 + value % 2, value);
+  const TrialResult results = Recorded("broadcast", read_nothing(script)).check();
+  REQUIRE(results.explanations.size() == 2);
+  CHECK(results.explanations[0].count == 20);
+  CHECK(results.explanations[1].count == 1);
 }
 
 TEST_CASE("the summary of a valid test has the verdict and the metrics") {
@@ -97,8 +108,8 @@ TEST_CASE("a kind of operation that never succeeded is explained with its errors
   test.history[3].error = {"crash", "another text"};
   const Explanation found = test.check().explanations.at(0);
   CHECK(found.kind == "stats");
-  CHECK(contains(found.text, "none of the 2 `read` operations succeeded: 2 crash. "));
-  CHECK(contains(found.text, "\"no handler for read\""));
+  CHECK(contains(found.sentence.text, "none of the 2 `read` operations succeeded: 2 crash. "));
+  CHECK(contains(found.sentence.text, "\"no handler for read\""));
 }
 
 TEST_CASE("a reply to another request comes first in the explanations") {
@@ -185,7 +196,7 @@ TEST_CASE("a test is invalid if any part of its results is") {
   }
   SECTION("nodes that never stop sending") {
     test.quiescent = false;
-    CHECK(contains(test.check().explanations[0].text, "Program::has_heartbeats"));
+    CHECK(contains(test.check().explanations[0].sentence.text, "Program::has_heartbeats"));
   }
   SECTION("nodes that differ in the end") {
     test.converged = false;

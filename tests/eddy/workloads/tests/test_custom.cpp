@@ -129,8 +129,8 @@ TEST_CASE("the lines that a program prints about a history are mistakes") {
   CHECK(wrong.verdict() == Verdict::invalid);
   REQUIRE(wrong.count("other") == 1);
   const Finding& found = wrong.findings.at("other")[0];
-  CHECK(found.op_indices == std::vector<std::int64_t>{3, 1});
-  CHECK(found.text == "process 1 read 6, not 5 as process 0. See #77.");
+  CHECK(found.sentence.op_indices == std::vector<std::int64_t>{3, 1});
+  CHECK(found.sentence.text == "process 1 read 6, not 5 as process 0. See #77.");
   CHECK(check(Program("yes").checker(), history).count("wrong") > 1000);
 }
 
