@@ -55,11 +55,7 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
   try {
     result = checker.check(history, options);
   } catch (const UncheckableHistory& error) {
-    result.set_unknown(error.code,
-                       error.sentence + ". Maelstrom's checker fails on such a history.");
-  } catch (const CheckerFailure& error) {
-    result.set_unknown("checker-failed",
-                       Sentence("the {} checker failed: {}", checker.name, error.what()));
+    result.set_unknown(error.code, Sentence("the checker gave up: {}.", error.sentence));
   } catch (const Json::exception& error) {
     throw InternalError(error.what());
   } catch (const std::logic_error& error) {

@@ -67,7 +67,8 @@ std::vector<Range> acceptable_sums(const History& history) {
       else
         sums.back().high = std::max(sums.back().high, range.high);
     if (sums.size() > max_ranges)
-      throw CheckerFailure("the adds with unknown outcomes allow too many different sums.");
+      throw UncheckableHistory("checker-failed",
+                               "the adds with unknown outcomes allow too many different sums");
   }
   return sums;
 }

@@ -122,18 +122,14 @@ struct CheckResult {
 /// Returns the metrics, with "valid" and "findings" added.
 Json to_json(const CheckResult& result);
 
-/// Thrown by a checker where Maelstrom's checker throws. check() turns it into the verdict unknown.
+/// Thrown by a checker that fails or reaches a limit, and wherever Maelstrom's checker throws.
+/// check() turns it into the verdict unknown.
 struct UncheckableHistory : std::runtime_error {
   UncheckableHistory(const char* name, const Sentence& why)
       : std::runtime_error(why.text), code(name), sentence(why) {}
 
   const char* code;   ///< a short name, for the metric "error"
   Sentence sentence;  ///< without a final period
-};
-
-/// Thrown if the checker itself fails, for example if a custom one crashes. Also means "unknown".
-struct CheckerFailure : std::runtime_error {
-  using std::runtime_error::runtime_error;
 };
 
 /// A bug in eddy, for which neither the user nor the node must be blamed.

@@ -224,7 +224,7 @@ CheckResult check_with(const std::string& file, const History& history) {
   if (!failure.empty()) {
     lines.resize(std::min<std::size_t>(lines.size(), 10));
     for (const std::string& line : lines) failure += "\nit printed: " + abbreviate(line);
-    throw CheckerFailure(failure);
+    throw UncheckableHistory("checker-failed", failure);
   }
 
   CheckResult result;

@@ -174,8 +174,9 @@ Models find_models(const Strings& names) {
   for (const std::string& name : names) {
     const auto model = std::ranges::find(consistency_models(), name, &ConsistencyModel::name);
     if (model == consistency_models().end())
-      throw CheckerFailure(fmt::format("unknown consistency model '{}'; known: {}", name,
-                                       join(consistency_model_names(), ", ")));
+      throw UncheckableHistory("checker-failed",
+                               fmt::format("unknown consistency model '{}'; known: {}", name,
+                                           join(consistency_model_names(), ", ")));
     models.push_back(*model);
   }
   return models;

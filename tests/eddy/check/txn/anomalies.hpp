@@ -22,7 +22,7 @@ const std::vector<ConsistencyModel>& consistency_models();
 
 /// Adds G1a, G1b, lost updates, causality violations and cycles to the anomalies that the
 /// workload's checker has found. Returns those that the requested models forbid, with the metric
-/// "anomaly-types". Throws CheckerFailure for an unknown model.
+/// "anomaly-types". Throws UncheckableHistory for an unknown model.
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
                        const CheckOptions& options, CheckResult result);
 
