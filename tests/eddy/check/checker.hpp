@@ -20,8 +20,6 @@ namespace eddy {
 struct CheckOptions {
   /// The models that transactions must satisfy. See consistency_model_names().
   Strings consistency_models = {"strict-serializable"};
-  /// Whether to report each final read of a set that lacks a value, as a strict-only finding.
-  bool checks_every_final_read = false;
 };
 
 /// Returns the valid names for CheckOptions::consistency_models.

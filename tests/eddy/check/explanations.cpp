@@ -20,20 +20,6 @@ std::string name_of_error(const Op& op) {
   return name.is_string() ? abbreviate(name.get<std::string>()) : short_json(name);
 }
 
-/// Finds operations that failed for a reason that may explain everything else.
-CheckResult causes_in(const History& history) {
-  CheckResult causes;
-  for (const Op& op : history) {
-    const std::string text = op.error_text();
-    if (op.had_uncorrelated_reply()) causes.add("uncorrelated-reply", mention(op, text + '.'));
-    if (text.starts_with(commit_error_prefix) && !op.has_error(malformed_reply))
-      causes.add("refused-commit",
-                 Sentence("the poll by {} does not count, because its commit failed: {}.",
-                          client_of(op), text));
-  }
-  return causes;
-}
-
 /// Ranks findings so that possible causes of other anomalies come first.
 int rank_of(const Explanation& each) {
   static const Strings causes = {finding_kind::mismatched_reply, finding_kind::silenced,
@@ -61,7 +47,11 @@ std::vector<Explanation> all_findings(const History& history, const CheckResult&
       if (result.verdict() == verdict) add(source, result);
   }
   if (all.empty()) return all;
-  add(causes_source, causes_in(history));
+  CheckResult causes;
+  for (const Op& op : history)
+    if (op.had_uncorrelated_reply())
+      causes.add("uncorrelated-reply", mention(op, op.error_text() + '.'));
+  add(causes_source, causes);
   if (const auto late = other_checks.find(late_replies_check);
       late != other_checks.end() && late->second.verdict() == Verdict::valid)
     add(causes_source, late->second);

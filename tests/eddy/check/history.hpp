@@ -30,8 +30,6 @@ inline constexpr std::int64_t nemesis_process = -1;
 inline constexpr const char* malformed_reply = "malformed-reply";
 /// The error of an operation that received no reply.
 inline constexpr const char* net_timeout = "net-timeout";
-/// Starts the text of the error of a kafka poll whose offsets could not be committed.
-inline constexpr const char* commit_error_prefix = "`commit_offsets`";
 
 /// One event of a history: the invocation of an operation, or its completion. `fail` means that
 /// the operation certainly did not happen, `info` that its outcome is unknown.

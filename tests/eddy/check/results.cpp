@@ -68,18 +68,18 @@ void check_nodes_recover(const Checker& checker, const History& history, Time se
 }  // namespace
 
 StatsByOperation operation_stats(const Checker& checker, const History& history) {
+  const bool counts_rejections =
+      checker.is_custom && std::ranges::count(history, OpType::ok, &Op::type) > 0;
   StatsByOperation by_f;
-  for (const Op& op : history) {
-    if (op.process == nemesis_process) continue;
-    if (op.type == OpType::ok) ++by_f[op.f].ok;
-    if (op.type == OpType::fail) ++by_f[op.f].fail;
-    if (op.type == OpType::info) ++by_f[op.f].info;
-  }
-  const bool counts_rejections = checker.is_custom && sum_of(by_f).ok > 0;
-  for (const auto& [invocation, op] : completed_operations(history)) {
-    if (counts_rejections && is_rejection(op)) ++by_f[op.f].rejected;
-    if (op.type == OpType::ok)
-      by_f[op.f].latencies_ms.push_back(glomers::to_ms(Time(op.time_ns - invocation.time_ns)));
+  for (const auto& [op, partner] : pair_ops(history)) {
+    if (op.process == nemesis_process || op.type == OpType::invoke) continue;
+    OperationStats& stats = by_f[op.f];
+    if (op.type == OpType::fail) ++stats.fail;
+    if (op.type == OpType::info) ++stats.info;
+    if (counts_rejections && is_rejection(op)) ++stats.rejected;
+    if (op.type != OpType::ok) continue;
+    ++stats.ok;
+    stats.latencies_ms.push_back(glomers::to_ms(Time(op.time_ns - partner->time_ns)));
   }
   for (auto& [f, stats] : by_f) {
     std::ranges::sort(stats.latencies_ms);
@@ -95,14 +95,6 @@ OperationStats sum_of(const StatsByOperation& stats) {
   return sum;
 }
 
-double achieved_rate(const History& history, Time duration) {
-  const auto begun = std::ranges::count_if(history, [&](const Op& op) {
-    return op.process != nemesis_process && op.type == OpType::invoke &&
-           op.time_ns < duration.count();
-  });
-  return 1000 * static_cast<double>(begun) / glomers::to_ms(duration);
-}
-
 HistoryResult check_history(const Checker& checker, const History& history,
                             const CheckOptions& options, bool strict,
                             const std::optional<TrialFacts>& trial) {
@@ -113,9 +105,7 @@ HistoryResult check_history(const Checker& checker, const History& history,
     of_survivors = history_of_survivors(history);
   const History& guaranteed_history = of_survivors ? *of_survivors : history;
 
-  CheckOptions own_options = options;
-  own_options.checks_every_final_read = !facts.checks_crash_tolerance;  // which also does that
-  HistoryResult results = {.workload = check(checker, guaranteed_history, own_options),
+  HistoryResult results = {.workload = check(checker, guaranteed_history, options),
                            .other_checks = facts.checks,
                            .stats = operation_stats(checker, history)};
   CheckResult& workload = results.workload;
@@ -124,6 +114,8 @@ HistoryResult check_history(const Checker& checker, const History& history,
     results.other_checks[stats_check] = check_some_succeed(history, results.stats);
     results.other_checks["malformed-replies"] = check_reply_format(history);
   }
+  // check_crash_tolerance() reports these as lost.
+  if (facts.checks_crash_tolerance) workload.findings.erase(finding_kind::incomplete_final_read);
   if (facts.checks_crash_tolerance && workload.count(finding_kind::lost) == 0)
     results.other_checks["crash-tolerance"] = check_crash_tolerance(checker, guaranteed_history);
 

@@ -35,9 +35,6 @@ StatsByOperation operation_stats(const Checker& checker, const History& history)
 /// Adds up ok, fail and info.
 OperationStats sum_of(const StatsByOperation& stats);
 
-/// Returns the number of invocations per second during the main phase.
-double achieved_rate(const History& history, Time duration);
-
 /// The results of all checks of one history.
 struct HistoryResult {
   Verdict verdict = Verdict::valid;            ///< the worst verdict of any check

@@ -161,8 +161,7 @@ Sentence explain_absence(const Element& element) {
 
 /// `add` names the operation that adds an element. The metrics are those of Jepsen, with latencies
 /// in whole milliseconds.
-CheckResult check_set_full(const std::string& add, const History& history,
-                           const CheckOptions& options) {
+CheckResult check_set_full(const std::string& add, const History& history, const CheckOptions&) {
   CheckResult result;
   std::vector<Element> stable;
   std::vector<Element> stale;
@@ -183,10 +182,9 @@ CheckResult check_set_full(const std::string& add, const History& history,
   }
   // An element is stable even if a final read misses it, unless that read began last.
   const auto is_final = [](const Op* op) { return op && (op->final || op->phase == Phase::final); };
-  const bool checks_final_reads = options.checks_every_final_read && lost.empty();
   for (const Element& element : stable)
-    if (checks_final_reads && is_final(element.last_absent) && !is_final(element.known))
-      result.add_strict_only("incomplete-final-read", explain_absence(element),
+    if (lost.empty() && is_final(element.last_absent) && !is_final(element.known))
+      result.add_strict_only(finding_kind::incomplete_final_read, explain_absence(element),
                              Symptom::missing_value);
 
   result.metrics = {{"attempt-count", stable.size() + lost.size() + never_read.size()},

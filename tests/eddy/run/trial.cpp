@@ -185,6 +185,14 @@ bool TrialResult::fails_like(const TrialResult& other) const {
   return verdict == other.verdict && first_anomaly() == other.first_anomaly();
 }
 
+double Trial::rate() const {
+  const auto is_load = [](const Op& op) {
+    return op.type == OpType::invoke && op.phase == Phase::main;
+  };
+  return 1000 * static_cast<double>(std::ranges::count_if(history, is_load)) /
+         glomers::to_ms(main_phase_duration);
+}
+
 std::set<std::int64_t> Trial::mentioned_ops() const {
   std::set<std::int64_t> indices;
   for (const Explanation& each : result.explanations)

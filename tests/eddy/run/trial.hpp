@@ -61,7 +61,7 @@ struct Trial {
   TrialResult result;
 
   /// Returns the number of invocations per second.
-  double rate() const { return achieved_rate(history, main_phase_duration); }
+  double rate() const;
   /// Whether the machine was too busy to measure latencies.
   bool was_busy() const { return max_timer_delay >= 20ms; }
   /// Returns the indices of the invocations and completions of the operations in the explanations.

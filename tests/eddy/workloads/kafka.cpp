@@ -1,7 +1,5 @@
 // The kafka workload: clients send messages to logs, poll them, and commit offsets.
 
-#include <fmt/format.h>
-
 #include <limits>
 #include <memory>
 #include <set>
@@ -49,10 +47,9 @@ Invocation poll_invocation() {
 
 /// Rewords the error of a poll to say that it came from the poll's commit.
 Completion blame_commit(Completion failed) {
-  Json& error = failed.error;
-  if (!error.is_array()) return failed;
-  const char* const what = error[0] == malformed_reply ? "" : " was refused";
-  error[1] = fmt::format("{}{}: {}", commit_error_prefix, what, error[1].get<std::string>());
+  if (!failed.error.is_array()) return failed;
+  const char* const what = failed.error[0] == malformed_reply ? ": " : " was refused: ";
+  failed.error[1] = "`commit_offsets`" + (what + failed.error[1].get<std::string>());
   return failed;
 }
 

@@ -3,7 +3,6 @@
 #include "tests/eddy/check/tests/test_script.hpp"
 
 using namespace eddy;
-using glomers::operator""ms;
 
 TEST_CASE("operations are counted by how they ended") {
   Script script;
@@ -26,10 +25,4 @@ TEST_CASE("latencies are those of operations that are ok") {
   CHECK(read.latency_ms(0.95) == 96);
   CHECK(read.latency_ms(0.99) == 100);
   CHECK(read.latency_ms(1) == 100);
-}
-
-TEST_CASE("the rate counts operations that began in the main phase") {
-  Script script;
-  for (int i = 0; i < 10; ++i) script.invoke(0, "read").ok(0);
-  CHECK(achieved_rate(script.history(), 10ms) == 500);
 }
