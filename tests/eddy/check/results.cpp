@@ -27,7 +27,7 @@ CheckResult check_reply_format(const History& history) {
     if (!op.has_error(malformed_reply) || op.error.size() != 3) continue;
     result.add(malformed_reply,
                Sentence("{} sent `{}` and received a malformed reply: {}, got {}", client_of(op),
-                        op.f, op.error_text(), op.error[2].get<std::string>()));
+                        op.f, op.error_text(), key_name(op.error[2])));
   }
   return result;
 }

@@ -187,6 +187,8 @@ TEST_CASE("a test is invalid if any part of its results is") {
     test.history[1].error = {malformed_reply, "field 'echo' is missing", "{}"};
     CHECK(contains(format_summary(test.check()),
                    "received a malformed reply: field 'echo' is missing"));
+    test.history[1].error[2] = Json::array({7});  // in a history that eddy did not write
+    CHECK(contains(format_summary(test.check()), "is missing, got [7]"));
   }
   SECTION("nodes that never stop sending") {
     test.quiescent = false;
