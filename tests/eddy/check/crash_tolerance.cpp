@@ -86,7 +86,7 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
     if (!op->is_missing_key() && !crashes.by_node.contains(op->node))
       result.add(
           "survivor-unavailable",
-          Sentence("{} survived, but completed no final operation: the {} of {} ended with {}.",
+          Sentence("{} survived, but completed no final operation: the `{}` by {} ended with {}.",
                    op->node, op->f, client_of(*op), op->error));
   }
   return result;

@@ -74,7 +74,8 @@ std::string describe_faults(const std::vector<FaultSpan>& faults,
   Strings sentences;
   for (const FaultSpan& fault : faults) {
     if (!fault.overlaps(begin_ns, end_ns)) continue;
-    const std::string end = fault.has_ended() ? "to " + format_seconds(fault.ended_ns) : "on";
+    const std::string end =
+        fault.has_ended() ? "to " + format_seconds(fault.ended_ns) : "until the end";
     for (const std::string& node : nodes)
       if (const std::string effect = fault.effect_on(node); !effect.empty())
         sentences.push_back(fmt::format("{} was {} from {} {}.", node, effect,
@@ -82,7 +83,7 @@ std::string describe_faults(const std::vector<FaultSpan>& faults,
   }
   if (const std::size_t count = sentences.size(); count > max_faults) {
     sentences.resize(max_faults);
-    sentences.push_back(fmt::format("And {} more faults.", count - max_faults));
+    sentences.push_back(fmt::format("These are {} of {} faults.", max_faults, count));
   }
   return join(sentences, " ");
 }
@@ -150,7 +151,7 @@ Sentence summarize_errors(const History& history, const std::string& f) {
   for (const auto& [name, count] : errors) counts.push_back(fmt::format("{} {}", count, name));
   const bool has_text = !first->error_text().empty() && !first->has_error(malformed_reply);
   const std::string text = has_text ? ": " + short_json(first->error_text()) : "";
-  return Sentence("{}. The first was the {} of {}{}.", join(counts, ", "), first->f,
+  return Sentence("{}. The first was a `{}` by {}{}.", join(counts, ", "), first->f,
                   client_of(*first), text);
 }
 

@@ -30,7 +30,7 @@ std::vector<Explanation> explain(const History& history, const CheckResult& work
                                  const ChecksByName& other_checks);
 
 /// Counts the errors of the operations named `f`, or of all if `f` is empty, and quotes the first:
-/// "2 crash, 1 net-timeout. The first was the read of c1 of n0: \"no handler for read\"."
+/// "2 crash, 1 net-timeout. The first was a `read` by c1 of n0: \"no handler for read\"."
 Sentence summarize_errors(const History& history, const std::string& f);
 
 /// Formats an explanation for the terminal: its cause, text, evidence and active faults.

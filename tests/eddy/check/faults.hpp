@@ -47,7 +47,7 @@ struct FaultSpec {
     stops = 2,                ///< stops nodes
     kills = 4,                ///< discards the nodes' memory
     loses_unsynced = 8,       ///< discards unsynced writes
-    needs_virtual_time = 16,  ///< needs virtual time
+    needs_virtual_time = 16,  ///< requires --simulate
     permanent = 32            ///< never ends
   };
 

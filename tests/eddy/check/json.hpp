@@ -34,7 +34,7 @@ inline std::string_view type_of(const Json& body) {
 
 // Checkers compare integers of any length, but nlohmann::json stores at most 64 bits. So
 // parse_json() stores a longer one as a string of its digits that begins with this mark, a
-// Unicode noncharacter that it removes from all other strings. dump_json() prints the number again.
+// Unicode noncharacter that it replaces with U+FFFD in all other strings. dump_json() restores it.
 inline constexpr std::string_view long_integer_mark = "\uFDD0";
 
 bool is_long_integer(const Json& json);

@@ -44,13 +44,14 @@ CheckResult check_some_succeed(const History& history, const StatsByOperation& s
 }
 
 /// Reports nodes whose final state is unknown, because they completed no operation that is marked
-/// as final or was invoked after `settled`.
-void check_nodes_recover(const Checker& checker, const History& history, Time settled,
+/// as final or was invoked after `recovery_deadline`.
+void check_nodes_recover(const Checker& checker, const History& history, Time recovery_deadline,
                          CheckResult& result) {
   std::map<std::string, std::vector<const Op*>> final_ops;  // by node
   for (const auto& [invocation, op] : completed_operations(history)) {
     if (contains(checker.client_operations, op.f)) continue;
-    if (invocation.final || invocation.time_ns > settled.count()) final_ops[op.node].push_back(&op);
+    if (invocation.final || invocation.time_ns > recovery_deadline.count())
+      final_ops[op.node].push_back(&op);
   }
   const auto is_answer = [](auto op) { return op->type == OpType::ok || op->is_missing_key(); };
   for (const auto& [node, ops] : final_ops) {
@@ -58,10 +59,10 @@ void check_nodes_recover(const Checker& checker, const History& history, Time se
     const Op& first = *ops.front();
     result.add_strict_only(
         "no-final-read",
-        Sentence("{}'s final state was not checked: all {} final operations failed. The {} by {} "
-                 "ended with {}. Nodes must reply again within 10 s after the last fault.",
-                 node.empty() ? "a node" : node, ops.size(), first.f, client_of(first),
-                 first.error));
+        Sentence(
+            "{}'s final state was not checked: none of its {} final operations succeeded. The `{}` "
+            "by {} ended with {}. Nodes must reply again within 10 s after the last fault.",
+            node.empty() ? "a node" : node, ops.size(), first.f, client_of(first), first.error));
   }
 }
 
@@ -110,7 +111,7 @@ HistoryResult check_history(const Checker& checker, const History& history,
                            .stats = operation_stats(checker, history)};
   CheckResult& workload = results.workload;
   if (trial || strict) {
-    check_nodes_recover(checker, history, facts.settled, workload);
+    check_nodes_recover(checker, history, facts.recovery_deadline, workload);
     results.other_checks[stats_check] = check_some_succeed(history, results.stats);
     results.other_checks["malformed-replies"] = check_reply_format(history);
   }

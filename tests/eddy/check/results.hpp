@@ -57,10 +57,10 @@ struct HistoryResult {
 
 /// What a trial knows beyond its history.
 struct TrialFacts {
-  Time settled = glomers::never;  ///< nodes must answer operations that are invoked after this time
-  bool excuses_crashed_nodes = false;   ///< see history_of_survivors()
-  bool checks_crash_tolerance = false;  ///< see check_crash_tolerance()
-  ChecksByName checks = {};             ///< of the trial's nodes, messages and options
+  Time recovery_deadline = glomers::never;  ///< nodes must answer operations invoked after it
+  bool excuses_crashed_nodes = false;       ///< see history_of_survivors()
+  bool checks_crash_tolerance = false;      ///< see check_crash_tolerance()
+  ChecksByName checks = {};                 ///< of the trial's nodes, messages and options
 };
 
 /// Runs all checks of a history from any source, derives the verdict, and explains it. If `strict`,

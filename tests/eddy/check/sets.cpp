@@ -204,7 +204,7 @@ CheckResult check_set_full(const std::string& add, const History& history, const
   if (!lost.empty()) result.metrics["lost-latencies"] = latency_quantiles(lost);
   if (lost.empty() && stable.empty())
     result.add("nothing-stable",
-               "no read began after a value had been acknowledged, so there is nothing to check.",
+               "no read followed an acknowledged write, so there is nothing to check.",
                Symptom::too_little_data, Verdict::unknown);
   return result;
 }

@@ -139,7 +139,7 @@ void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& n
 TrialResult check_trial(const Trial& trial) {
   const Test& test = trial.test;
   const TrialFacts facts = {
-      .settled = trial.main_phase_duration + 5s,
+      .recovery_deadline = trial.main_phase_duration + 5s,
       .excuses_crashed_nodes = test.tolerance == glomers::CrashTolerance::survivors,
       .checks_crash_tolerance = test.tolerance && trial.phase == Phase::final,
       .checks = check_nodes_and_messages(trial)};

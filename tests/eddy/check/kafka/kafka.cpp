@@ -192,8 +192,8 @@ void report_if_uncheckable(const KafkaHistory& history, CheckResult& result) {
     if (!log.slots.empty() && log.slots.rbegin()->first > 100'000'000)
       return result.set_unknown(
           "far-offsets",
-          Sentence("{} has offset {}, and Maelstrom's checker gives up, because it makes a "
-                   "table of that length. Count offsets from 0, without large gaps.",
+          Sentence("{} has offset {}, and Maelstrom's checker gives up, because it allocates an "
+                   "array of that length. Count offsets from 0, without large gaps.",
                    log.name(), log.slots.rbegin()->first));
   const auto has_acknowledged = [](const KafkaLog& log) {
     return std::ranges::any_of(log.messages, &KafkaMessage::acknowledged);

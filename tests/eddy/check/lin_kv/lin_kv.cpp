@@ -27,10 +27,9 @@ class KeyChecker {
 
   const Json& key() const { return key_; }
 
-  /// Adds an op. `other` is its completion or its invocation, if there is one.
-  void add(const Op& op, const Op* other) {
-    if (other && !same_value(key_of(*other), key_)) other = nullptr;
-    ops_.emplace_back(&op, other);
+  void add(const Op& op, const Op* partner) {
+    if (partner && !same_value(key_of(*partner), key_)) partner = nullptr;
+    ops_.emplace_back(&op, partner);
   }
 
   /// Returns null if the key is linearizable, and otherwise its entry in the metric "keys".
@@ -67,7 +66,7 @@ class KeyChecker {
   }
 
   LinearizabilityResult search() {
-    for (const auto& [op, other] : ops_) add_operation(*op, other);
+    for (const auto& [op, partner] : ops_) add_operation(*op, partner);
     return check_linearizability(operations_, values_.intern(nullptr));
   }
 
@@ -78,39 +77,39 @@ class KeyChecker {
   }
 
   /// Throws UncheckableHistory where Maelstrom's checker throws.
-  void add_operation(const Op& op, const Op* other) {
+  void add_operation(const Op& op, const Op* partner) {
     if (op.type != OpType::invoke) {
-      if (op.type == OpType::info || other) return;
+      if (op.type == OpType::info || partner) return;
       throw UncheckableHistory("no-invocation",
                                client_of(op) + " ended an operation that never began");
     }
     if (indefinite_processes_.contains(op.process))
       throw UncheckableHistory("process-reused",
                                client_of(op) + " continued after an unknown outcome on this key");
-    if (other && found_no_value(*other)) {
+    if (partner && found_no_value(*partner)) {
       has_ignored_reply_ = true;
       if (strict_) {
         operations_.push_back({RegisterOperation::Kind::read, values_.intern(nullptr), 0,
                                static_cast<std::size_t>(op.index),
-                               static_cast<std::size_t>(other->index)});
-        completions_.push_back(other);
+                               static_cast<std::size_t>(partner->index)});
+        completions_.push_back(partner);
       }
     }
-    if (other && other->type == OpType::fail) {
-      if (same_value(op.value, other->value)) return;
+    if (partner && partner->type == OpType::fail) {
+      if (same_value(op.value, partner->value)) return;
       throw UncheckableHistory(
           "fail-value-differs",
-          Sentence("{} began with {} and failed with {}", client_of(op), op.value, other->value));
+          Sentence("{} began with {} and failed with {}", client_of(op), op.value, partner->value));
     }
-    const bool has_end = other && other->type == OpType::ok;
-    if (other && !has_end) indefinite_processes_.insert(op.process);
-    RegisterOperation added = to_register_operation(has_end ? *other : op);
-    if (added.kind == RegisterOperation::Kind::read && (!has_end || value_of(*other).is_null()))
+    const bool has_end = partner && partner->type == OpType::ok;
+    if (partner && !has_end) indefinite_processes_.insert(op.process);
+    RegisterOperation added = to_register_operation(has_end ? *partner : op);
+    if (added.kind == RegisterOperation::Kind::read && (!has_end || value_of(*partner).is_null()))
       return;
     added.call = static_cast<std::size_t>(op.index);
-    if (has_end) added.ret = static_cast<std::size_t>(other->index);
+    if (has_end) added.ret = static_cast<std::size_t>(partner->index);
     operations_.push_back(added);
-    completions_.push_back(other);
+    completions_.push_back(partner);
   }
 
   RegisterOperation to_register_operation(const Op& op) {
@@ -131,8 +130,8 @@ class KeyChecker {
   /// Returns the last successful completion before this one, or null.
   const Op* previous_ok(const Op& op) const {
     const Op* previous = nullptr;
-    for (const auto& [other, begun] : ops_)
-      if (other->type == OpType::ok && other->index < op.index) previous = other;
+    for (const auto& [each, partner] : ops_)
+      if (each->type == OpType::ok && each->index < op.index) previous = each;
     return previous;
   }
 
@@ -146,7 +145,7 @@ class KeyChecker {
     std::string seen = fmt::format("replaced {} in", short_json(values_.value(stuck.from)));
     if (stuck.kind == RegisterOperation::Kind::read)
       seen = fmt::format("read {} from", short_json(values_.value(stuck.value)));
-    if (op.type == OpType::fail) seen = "was told that there is no";
+    if (op.type == OpType::fail) seen = "got key-does-not-exist for";
     Sentence sentence(
         "{} {} key {}, but no order of the operations allows that: the key held {} by then.",
         client_of(op), seen, mention_key(key_), join(held, " or "));
@@ -177,7 +176,7 @@ class KeyChecker {
   Json key_;
   bool strict_;
   bool has_ignored_reply_ = false;
-  std::vector<std::pair<const Op*, const Op*>> ops_;  ///< each with its completion or invocation
+  std::vector<std::pair<const Op*, const Op*>> ops_;  ///< each with its partner, or null
   std::set<std::int64_t> indefinite_processes_;       ///< processes with an unknown outcome
   Interner values_;
   std::vector<RegisterOperation> operations_;

@@ -97,7 +97,7 @@ std::vector<Dependency> first_loop(const std::vector<Dependency>& path) {
   return path;
 }
 
-/// Returns the shortest cycle through the transaction, which must lie on one. `component` is the
+/// Returns the shortest cycle through the transaction, which must lie on one. `component_of` is the
 /// result of state_components().
 std::vector<Dependency> shortest_cycle(const TxnGraph& graph, CycleClass cycle_class,
                                        const std::vector<int>& component_of, int txn) {

@@ -163,7 +163,7 @@ const std::vector<Stranger>& bugs() {
       {"bugs.py",
        kafka_slip_test + "far_offsets",
        unknown,
-       {"Maelstrom's checker gives up, because it makes a table of that length"}},
+       {"Maelstrom's checker gives up, because it allocates an array of that length"}},
       {"bugs.py",
        register_txn_test + "-- leaves_writes_out",
        invalid,
