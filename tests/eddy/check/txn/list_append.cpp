@@ -44,8 +44,8 @@ TxnHistory read_append_txns(const History& history) {
     if (op.type == OpType::ok && op.value.is_null())
       throw UncheckableHistory("null-txn", client_of(op) + " got null instead of a transaction");
   std::set<int> appended;
-  TxnHistory result =
-      read_txns(history, /*has_lists=*/true, std::bind_front(read_list_op, std::ref(appended)));
+  TxnHistory result = read_txns(history, std::bind_front(read_list_op, std::ref(appended)));
+  result.has_lists = true;
   for (Txn& txn : result.txns) {
     std::set<int> reads;
     for (const MicroOp& micro_op : txn.completed) {

@@ -233,7 +233,7 @@ CheckResult check_register_propagation(const History& history, const NetworkInfo
 }  // namespace
 
 TxnHistory read_register_txns(const History& history) {
-  TxnHistory result = read_txns(history, /*has_lists=*/false, read_register_op);
+  TxnHistory result = read_txns(history, read_register_op);
   for (Txn& txn : result.txns) find_external_accesses(result, txn);
   return result;
 }

@@ -46,11 +46,10 @@ class GraphBuilder {
 
  private:
   void add_data(int from, int to, EdgeType type) {
-    // For registers, Elle also counts self-loops.
-    if (from != to || !history_.has_lists) graph_.has_data_edges = true;
+    if (from == to && history_.has_lists) return;  // for registers, Elle also counts self-loops
+    graph_.has_data_edges = true;
     if (from != to) graph_.digraph.add_edge(from, to, type);
-    if (from == to && type == EdgeType::wr && !history_.has_lists)
-      graph_.self_readers.push_back(to);
+    if (from == to && type == EdgeType::wr) graph_.self_readers.push_back(to);
   }
 
   /// Makes each reader precede each writer other than itself, through two chains of helper nodes:
@@ -74,7 +73,7 @@ class GraphBuilder {
         add_data(reader, onward[0], EdgeType::rw);
         continue;
       }
-      if (!history_.has_lists) graph_.has_data_edges = true;
+      add_data(reader, reader, EdgeType::rw);
       if (before > 0) add_data(reader, back[before - 1], EdgeType::rw);
       if (after < writers.size()) add_data(reader, onward[after], EdgeType::rw);
     }
@@ -136,9 +135,8 @@ int TxnHistory::intern_version(const Json& key, const Json& value) {
   return number->second;
 }
 
-TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& read_micro_op) {
+TxnHistory read_txns(const History& history, const ReadMicroOp& read_micro_op) {
   TxnHistory result;
-  result.has_lists = has_lists;
   std::map<const Op*, std::vector<MicroOp>> open;  // by invocation
   for (const auto& [op, partner] : pair_ops(history)) {
     if (op.process == nemesis_process) continue;

@@ -92,7 +92,7 @@ struct TxnHistory {
 using ReadMicroOp = std::function<MicroOp(const Op& op, const Json& micro_op, TxnHistory& txns)>;
 
 /// Throws OpError for a value that is not a list of micro-operations; null is an empty list.
-TxnHistory read_txns(const History& history, bool has_lists, const ReadMicroOp& read_micro_op);
+TxnHistory read_txns(const History& history, const ReadMicroOp& read_micro_op);
 
 /// For Checker::reply_matches: the reply may only fill in the results of reads.
 bool txn_reply_matches(const Json& reply, const Json& request);
