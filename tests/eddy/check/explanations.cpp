@@ -155,14 +155,14 @@ Sentence summarize_errors(const History& history, const std::string& f) {
                   client_of(*first), text);
 }
 
-std::string title_of(const std::string& kind, std::size_t count) {
-  return count == 1 ? kind : fmt::format("{} ({} in all)", kind, count);
+std::string title_of(const Finding& finding) {
+  return finding.kind + (finding.count == 1 ? "" : fmt::format(" ({} in all)", finding.count));
 }
 
 Strings format_explanation(const Explanation& explanation) {
   Strings lines = {explanation.sentence.text};
   if (!explanation.cause.empty()) lines.insert(lines.begin(), explanation.cause);
-  lines[0].insert(0, title_of(explanation.kind, explanation.count) + ": ");
+  lines[0].insert(0, title_of(explanation) + ": ");
   lines.insert(lines.end(), explanation.evidence.begin(), explanation.evidence.end());
   if (!explanation.active_faults.empty()) lines.push_back(explanation.active_faults);
   return lines;

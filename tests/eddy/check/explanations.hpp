@@ -37,6 +37,6 @@ Sentence summarize_errors(const History& history, const std::string& f);
 Strings format_explanation(const Explanation& explanation);
 
 /// Returns "lost", or "lost (8 in all)".
-std::string title_of(const std::string& kind, std::size_t count);
+std::string title_of(const Finding& finding);
 
 }  // namespace eddy

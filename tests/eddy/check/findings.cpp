@@ -79,11 +79,6 @@ void CheckResult::add(const std::string& kind, const Sentence& sentence, Symptom
     examples.push_back({kind, sentence, symptom, verdict, strict_only});
 }
 
-void CheckResult::add_strict_only(const std::string& kind, const Sentence& sentence,
-                                  Symptom symptom) {
-  add(kind, sentence, symptom, Verdict::invalid, /*strict_only=*/true);
-}
-
 void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Symptom symptom) {
   for (auto& [kind, examples] : findings)
     for (Finding& finding : examples) {

@@ -107,7 +107,9 @@ struct CheckResult {
 
   void add(const std::string& kind, const Sentence& sentence, Symptom symptom = {},
            Verdict verdict = Verdict::invalid, bool strict_only = false);
-  void add_strict_only(const std::string& kind, const Sentence& sentence, Symptom symptom = {});
+  void add_strict_only(const std::string& kind, const Sentence& sentence, Symptom symptom = {}) {
+    add(kind, sentence, symptom, Verdict::invalid, /*strict_only=*/true);
+  }
   /// Makes the verdict unknown, for a history on which Maelstrom's checker throws. Sets the metric
   /// "error". Earlier findings become strict-only.
   void set_unknown(const std::string& error, const Sentence& sentence, Symptom symptom = {});

@@ -60,9 +60,8 @@ class ExactParser : public nlohmann::json_sax<Json> {
   bool open(Json empty) {
     if (open_.size() == max_depth_)
       throw JsonError(fmt::format("nested deeper than {} levels", max_depth_), 0);
-    Json& place = this->place();
-    place = std::move(empty);
-    open_.push_back(&place);
+    open_.push_back(&place());
+    *open_.back() = std::move(empty);
     return true;
   }
 

@@ -9,10 +9,9 @@ namespace {
 
 /// Whether a node rejected a request that it understood.
 bool is_rejection(const Op& op) {
-  static const Strings rejections = {"abort", "key-does-not-exist", "key-already-exists",
-                                     "precondition-failed", "txn-conflict"};
-  const auto is_error = [&](const std::string& name) { return op.has_error(name); };
-  return op.type == OpType::fail && std::ranges::any_of(rejections, is_error);
+  static const std::vector<Json> rejections = {"abort", "key-does-not-exist", "key-already-exists",
+                                               "precondition-failed", "txn-conflict"};
+  return op.type == OpType::fail && op.error.is_array() && contains(rejections, op.error_name());
 }
 
 /// Makes strict-only findings count like all others.
@@ -157,10 +156,9 @@ std::map<std::string, std::string> HistoryResult::strict_only_notes() const {
   std::map<std::string, std::string> notes;
   const auto add = [&](const CheckResult& result) {
     for (const auto& [kind, findings] : result.findings)
-      if (findings.front().strict_only)
+      if (const Finding& first = findings.front(); first.strict_only)
         notes[kind] =
-            fmt::format("--strict would fail this test: {}: {}", title_of(kind, result.count(kind)),
-                        findings.front().sentence.text);
+            "--strict would fail this test: " + title_of(first) + ": " + first.sentence.text;
   };
   add(workload);
   for (const auto& [name, result] : other_checks) add(result);

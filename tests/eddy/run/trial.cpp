@@ -186,11 +186,10 @@ bool TrialResult::fails_like(const TrialResult& other) const {
 }
 
 double Trial::rate() const {
-  const auto is_load = [](const Op& op) {
-    return op.type == OpType::invoke && op.phase == Phase::main;
-  };
-  return 1000 * static_cast<double>(std::ranges::count_if(history, is_load)) /
-         glomers::to_ms(main_phase_duration);
+  double invoked = 0;
+  for (const Op& op : history)
+    if (op.type == OpType::invoke && op.phase == Phase::main) ++invoked;
+  return 1000 * invoked / glomers::to_ms(main_phase_duration);
 }
 
 std::set<std::int64_t> Trial::mentioned_ops() const {

@@ -186,8 +186,6 @@ Sentence unsent_message(const KafkaOperation& op, const KafkaRecord& polled) {
 
 /// Reports why Maelstrom's checker would throw, if it would.
 void report_if_uncheckable(const KafkaHistory& history, CheckResult& result) {
-  if (!history.has_clients)
-    return result.set_unknown("null-pointer", "the history has no operation of a client.");
   for (const KafkaLog& log : history.logs)
     if (!log.slots.empty() && log.slots.rbegin()->first > 100'000'000)
       return result.set_unknown(
@@ -350,14 +348,6 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   }
 }
 
-/// Returns the longest time that a poll lagged behind, in seconds.
-double worst_lag_s(const KafkaHistory& history) {
-  std::int64_t worst_ns = 0;
-  for (const KafkaLag& lag : find_lags(history))
-    worst_ns = std::max(worst_ns, lag.poll->invocation->time_ns - lag.known_since_ns);
-  return static_cast<double>(worst_ns) / 1e9;
-}
-
 CheckResult check_kafka(const History& history, const CheckOptions&) {
   const KafkaHistory kafka = read_kafka_history(history);
   CheckResult result;
@@ -376,6 +366,8 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   find_late_inserts(kafka, result);
   find_wrong_commits(kafka, result);
   report_if_uncheckable(kafka, result);
+  if (std::ranges::count(history, nemesis_process, &Op::process) == std::ssize(history))
+    result.set_unknown("null-pointer", "the history has no operation of a client.");
   if (result.verdict() == Verdict::unknown) return result;
 
   const Strings errors = result.kinds();
@@ -385,7 +377,9 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   for (const std::string& kind : errors)
     if (kind != "unseen") result.metrics["counts"][kind] = result.count(kind);
   if (!unseen.empty()) result.metrics["unseen"] = unseen;
-  const double lag_s = worst_lag_s(kafka);
+  double lag_s = 0;  // the longest time that a poll lagged behind
+  for (const auto& [poll, key, known_since_ns] : find_lags(kafka))
+    lag_s = std::max(lag_s, static_cast<double>(poll->invocation->time_ns - known_since_ns) / 1e9);
   result.metrics["worst-realtime-lag"]["lag"] = lag_s;
   result.summaries["lag"] = fmt::format("at most {:.2f} s", lag_s);
   return result;

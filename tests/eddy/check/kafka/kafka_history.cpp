@@ -10,11 +10,9 @@ class KafkaReader {
   KafkaHistory read(const History& history) {
     const std::vector<OpAndPartner> pairs = pair_ops(history);
     std::unordered_map<const Op*, const KafkaOperation*> operations;  // by completion
-    for (const auto& [op, partner] : pairs) {
-      if (op.process == nemesis_process) continue;
-      result_.has_clients = true;
-      if (op.type != OpType::invoke) operations[&op] = &read_op(partner, op);
-    }
+    for (const auto& [op, partner] : pairs)
+      if (op.process != nemesis_process && op.type != OpType::invoke)
+        operations[&op] = &read_op(partner, op);
     for (const auto& [op, partner] : pairs) {
       const bool is_end = op.type != OpType::invoke;
       if (const KafkaOperation* const read = operations[is_end ? &op : partner])

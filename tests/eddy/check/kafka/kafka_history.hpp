@@ -103,7 +103,6 @@ struct KafkaHistory {
   std::deque<KafkaLog> logs;
   std::deque<KafkaOperation> operations;  ///< in order of completion
   std::vector<KafkaEvent> events;         ///< in the order of the history
-  bool has_clients = false;               ///< true even if no operation completed
 };
 
 /// Throws OpError if a value does not have the form that docs/history-format.md describes.

@@ -22,8 +22,7 @@ Json value_of(const Op& op) {
 /// Checks the operations on one key.
 class KeyChecker {
  public:
-  /// Maelstrom ignores replies that say the key has no value. If `strict`, they count as reads.
-  KeyChecker(const Json& key, bool strict) : key_(key), strict_(strict) {}
+  explicit KeyChecker(const Json& key) : key_(key) {}
 
   const Json& key() const { return key_; }
 
@@ -35,7 +34,7 @@ class KeyChecker {
   /// Returns null if the key is linearizable, and otherwise its entry in the metric "keys".
   Json check(CheckResult& result) {
     try {
-      const LinearizabilityResult found = search();
+      const LinearizabilityResult found = search(/*strict=*/false);
       if (found.verdict == Verdict::invalid) return explain(found, result);
       if (found.verdict == Verdict::unknown)
         throw UncheckableHistory("too-many-orders", "too many operations were in flight at once");
@@ -45,16 +44,17 @@ class KeyChecker {
                  Symptom::other, Verdict::unknown);
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
-    if (has_ignored_reply_) check_strictly(result);
+    const auto is_ignored = [](const auto& each) { return found_no_value(*each.first); };
+    if (std::ranges::any_of(ops_, is_ignored)) check_strictly(result);
     return nullptr;
   }
 
  private:
   /// Checks a linearizable key again, this time with the replies that Maelstrom ignores.
   void check_strictly(CheckResult& result) const {
-    KeyChecker strict(key_, /*strict=*/true);
+    KeyChecker strict(key_);
     strict.ops_ = ops_;
-    const LinearizabilityResult found = strict.search();
+    const LinearizabilityResult found = strict.search(/*strict=*/true);
     if (found.verdict == Verdict::invalid)
       result.add_strict_only("missing-key", strict.describe(found));
     if (found.verdict == Verdict::unknown)
@@ -65,8 +65,9 @@ class KeyChecker {
                  Symptom::other, Verdict::unknown, /*strict_only=*/true);
   }
 
-  LinearizabilityResult search() {
-    for (const auto& [op, partner] : ops_) add_operation(*op, partner);
+  /// Maelstrom ignores replies that say the key has no value. If `strict`, they count as reads.
+  LinearizabilityResult search(bool strict) {
+    for (const auto& [op, partner] : ops_) add_operation(*op, partner, strict);
     return check_linearizability(operations_, values_.intern(nullptr));
   }
 
@@ -77,7 +78,7 @@ class KeyChecker {
   }
 
   /// Throws UncheckableHistory where Maelstrom's checker throws.
-  void add_operation(const Op& op, const Op* partner) {
+  void add_operation(const Op& op, const Op* partner, bool strict) {
     if (op.type != OpType::invoke) {
       if (op.type == OpType::info || partner) return;
       throw UncheckableHistory("no-invocation",
@@ -86,14 +87,11 @@ class KeyChecker {
     if (indefinite_processes_.contains(op.process))
       throw UncheckableHistory("process-reused",
                                client_of(op) + " continued after an unknown outcome on this key");
-    if (partner && found_no_value(*partner)) {
-      has_ignored_reply_ = true;
-      if (strict_) {
-        operations_.push_back({RegisterOperation::Kind::read, values_.intern(nullptr), 0,
-                               static_cast<std::size_t>(op.index),
-                               static_cast<std::size_t>(partner->index)});
-        completions_.push_back(partner);
-      }
+    if (strict && partner && found_no_value(*partner)) {
+      operations_.push_back({RegisterOperation::Kind::read, values_.intern(nullptr), 0,
+                             static_cast<std::size_t>(op.index),
+                             static_cast<std::size_t>(partner->index)});
+      completions_.push_back(partner);
     }
     if (partner && partner->type == OpType::fail) {
       if (same_value(op.value, partner->value)) return;
@@ -174,8 +172,6 @@ class KeyChecker {
   }
 
   Json key_;
-  bool strict_;
-  bool has_ignored_reply_ = false;
   std::vector<std::pair<const Op*, const Op*>> ops_;  ///< each with its partner, or null
   std::set<std::int64_t> indefinite_processes_;       ///< processes with an unknown outcome
   Interner values_;
@@ -191,7 +187,7 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
   for (const auto& [op, partner] : pair_ops(history)) {
     if (op.process == nemesis_process) continue;
     const std::size_t number = numbers.intern(key_of(op));
-    if (number == keys.size()) keys.emplace_back(key_of(op), /*strict=*/false);
+    if (number == keys.size()) keys.emplace_back(key_of(op));
     keys[number].add(op, partner);
   }
   // Maelstrom's checker sorts the keys, and fails if they are not comparable.

@@ -65,7 +65,6 @@ void find_intermediate_reads(const TxnHistory& history, CheckResult& result) {
 
 /// lost-update: several transactions read the same version of a key and then wrote the key.
 void find_lost_updates(const TxnHistory& history, CheckResult& result) {
-  constexpr std::size_t max_shown = 8;
   using Seen = std::tuple<int, bool, std::vector<int>>;  // version, is_null, elements
   std::map<Seen, std::vector<const Txn*>> updates;
   for (const Txn& txn : history.successful) {
@@ -84,15 +83,11 @@ void find_lost_updates(const TxnHistory& history, CheckResult& result) {
   for (const auto& [seen, txns] : updates) {
     if (txns.size() < 2) continue;
     const int version = std::get<0>(seen);
-    Sentence names;
-    for (std::size_t i = 0; i < txns.size() && i < max_shown; ++i)
-      names += (i == 0 ? "" : ", ") + txns[i]->client();
-    if (txns.size() > max_shown) names += ", ...";
     result.add("lost-update",
                Sentence("{} transactions read {} from key {} and then {} to it, without seeing "
-                        "each other's writes. Clients: {}.",
+                        "each other's writes. Two were by {} and {}.",
                         txns.size(), history.value_text(version), history.key_text(version),
-                        history.write_verb(), names));
+                        history.write_verb(), txns[0]->client(), txns[1]->client()));
   }
 }
 
