@@ -17,17 +17,16 @@ void find_reads_of_failed_writes(const TxnHistory& history, CheckResult& result)
     for (const MicroOp& micro_op : txn.completed)
       if (txn.failed() && micro_op.is_write) writers[micro_op.version] = &txn;
   if (writers.empty()) return;
-  std::set<int> reported;  // elements, as all later reads of the list return them again
   for (const Txn& txn : history.successful) {
     for (const MicroOp& read : txn.completed) {
       if (read.is_write) continue;
       for (const int version : history.has_lists ? read.elements : std::vector{read.version}) {
         const auto writer = writers.find(version);
         if (writer == writers.end()) continue;
-        if (history.has_lists && !reported.insert(version).second) continue;
         result.add("G1a", Sentence("{}, which {} {} in a transaction that failed.",
                                    history.read_text(txn, version), writer->second->client(),
                                    history.write_verb()));
+        if (history.has_lists) writers.erase(writer);  // all later reads return it again
       }
     }
   }
