@@ -10,7 +10,7 @@
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/report/report.hpp"
-#include "tests/eddy/report/results_file.hpp"
+#include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/terminal.hpp"
 
 namespace eddy {
@@ -40,12 +40,12 @@ int check_command(const Arguments& args) {
   test.workload = "";  // required
   std::string file = "-";
   bool as_json = false;
-  const Flag json_flag = {"json", "", &as_json, "print the checker's full result as JSON"};
-  const auto given = args.parse(
-      {test_flags(test, {"workload", "consistency-models", "strict"}), {json_flag}}, &file);
+  std::vector<Flag> flags = test_flags(test, {"workload", "strict", "consistency-models"});
+  flags.back().help += " (default: the saved test's models, or else strict-serializable)";
+  flags.push_back({"json", "", &as_json, "print the checker's full result as JSON"});
+  const auto given = args.parse({flags}, &file);
 
   const WorkloadSpec& spec = find_workload(test.workload);
-  const Checker& checker = spec.checker;
   file = find_history(file);
   const std::string name = file == "-" ? "standard input" : file;
   try {
@@ -53,9 +53,9 @@ int check_command(const Arguments& args) {
     if (!given.contains("consistency-models") && spec.has_transactions && is_saved_test)
       test.consistency_models = read_models(std::filesystem::path(file).parent_path());
     const History history = read_file_or_input(file);
-    require_workload(checker, history);
-    const HistoryResult results =
-        check_history(checker, history, {test.consistency_models}, test.strict);
+    require_workload(spec.checker, history);
+    const TrialResult results = {
+        check_history(spec.checker, history, {test.consistency_models}, test.strict)};
     if (as_json) {
       CheckResult all = results.workload;
       for (const auto& [check_name, result] : results.other_checks)
@@ -64,8 +64,8 @@ int check_command(const Arguments& args) {
       json["valid"] = to_json(results.verdict);
       std::cout << dump_json(json, 2) << '\n';
     } else {
-      std::cout << format_summary(TrialResult{results})
-                << labeled_line("history", name + ", checked as " + checker.name);
+      std::cout << format_summary(results)
+                << labeled_line("history", name + ", checked as " + spec.checker.name);
     }
     return exit_status_of(results.verdict);
   } catch (const HistoryError& error) {
@@ -76,12 +76,10 @@ int check_command(const Arguments& args) {
 int report_command(const Arguments& args) {
   std::string directory = "store/latest";
   args.parse({}, &directory);
-  try {
-    std::cout << write_report(directory).string() << '\n';
-  } catch (const std::exception& error) {
-    throw UsageError(std::string(error.what()) +
-                     "; DIR must be the directory of one test, store/<workload>/<time>");
-  }
+  const std::filesystem::path path = directory;
+  require_usage(exists(path / "results.json") || exists(path / "history.edn"),
+                directory + " is not the directory of one test, store/<workload>/<time>");
+  std::cout << write_report(path).string() << '\n';
   return exit_valid;
 }
 

@@ -6,7 +6,6 @@
 #include <iostream>
 
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/cli/saved_trial.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
@@ -28,15 +27,6 @@ std::string verdict_line(const Exploration& found) {
   if (inconclusive == 0) return labeled_line("passes", "all {} schedules", run);
   return labeled_line("passes", "{} of {} schedules; the others were inconclusive",
                       run - inconclusive, run);
-}
-
-std::string format_exploration(const Exploration& found) {
-  std::string text;
-  for (const DeviationLevel& level : found.levels)
-    text += fmt::format(
-        "deviations {}  {} of {} schedules run; {} ended in a known state, {} were inconclusive\n",
-        level.deviations, level.run, level.total, level.pruned, level.inconclusive);
-  return text + note_lines(found.notes) + verdict_line(found);
 }
 
 TestOptions explore_defaults() {
@@ -68,7 +58,8 @@ int show_schedule(const ExploredTest& test, const Schedule& schedule, const std:
   return run_and_show(test, {.store = store,
                              .no_shrink = true,
                              .driver = make_driver(test, schedule, log),
-                             .provenance = {schedule_command(test, schedule), job.value}});
+                             .again = schedule_command(test, schedule),
+                             .deviations = job.value});
 }
 
 /// Explores the test, and shows the smallest failure. Returns the exit status.
@@ -77,7 +68,12 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
   options.on_progress = progress.callback();
   const Exploration found = explore(test, options);
   progress.clear();
-  std::cout << labeled_line("script", to_string(test, test.script)) << format_exploration(found);
+  std::cout << labeled_line("script", to_string(test, test.script));
+  for (const DeviationLevel& level : found.levels)
+    std::cout << fmt::format(
+        "deviations {}  {} of {} schedules run; {} ended in a known state, {} were inconclusive\n",
+        level.deviations, level.run, level.total, level.pruned, level.inconclusive);
+  std::cout << note_lines(found.notes) << verdict_line(found);
   if (found.failure) {
     std::cout << labeled_line("again", schedule_command(test, found.failure->schedule))
               << std::flush;
@@ -94,22 +90,24 @@ int explore_command(const Arguments& args) {
   TestOptions options = explore_defaults();
   options.workload = "";  // required
   ExploreOptions limits = {.processes = processor_count()};
-  double window_ms = 5000, long_fault_ms = 1000;
+  double window_ms = 5000, fault_duration_ms = 1000;
   std::uint64_t operations = 3;
   std::string script, schedule, store = "store";
   const std::vector<Flag> shared =
       test_flags(options, {"workload", "bin", "node-count", "concurrency", "topology",
                            "crash-tolerance", "strict", "consistency-models"});
   const std::vector<Flag> own = {
-      with_choices({"nemesis", "FAULT,...", &options.faults, "faults that schedules may contain"},
+      with_choices({"nemesis", "FAULT,...", &options.faults, "faults that schedules may contain:"},
                    fault_names(explorable_faults())),
       {"seed", "N", &options.seed, "seed for the script and the nodes (default: 0)", 0, 0x1p64},
       {"operations", "N", &operations, "number of operations to generate", 1, 1000},
-      {"script", "SCRIPT", &script, "operations to run instead: 'n0 add 1; wait 500; n1 read'"},
+      {"script", "SCRIPT", &script,
+       "run these operations instead of generated ones, e.g. 'n0 add 1; wait 500; n1 read'"},
       {"deviations", "N", &limits.deviations,
        "maximum number of faults or timing changes in one run"},
       {"window", "MS", &window_ms, "period in which deviations may occur", 1, 1e6},
-      {"long-fault", "MS", &long_fault_ms, "duration of each fault", 1, 1e6},
+      {"long-fault", "MS", &fault_duration_ms,
+       "duration of a fault that takes time, such as a pause", 1, 1e6},
       {"schedule", "SCHEDULE", &schedule,
        "replay one schedule, such as 12:lost,31:killed; `regular` has no deviations"},
       store_flag(store)};
@@ -123,7 +121,7 @@ int explore_command(const Arguments& args) {
                 "--nemesis partition cannot take effect with a single node");
   options.time_limit_s = window_ms / 1000;
   options.node_arguments = args.node_args;
-  ExploredTest test = {finish_options(options, given), {}, glomers::from_ms(long_fault_ms)};
+  ExploredTest test = {finish_options(options, given), {}, glomers::from_ms(fault_duration_ms)};
   test.script = script.empty() ? generate_script(test, operations) : parse_script(test, script);
   Time waits{0};
   for (const ScriptedOperation& operation : test.script) waits += operation.wait;

@@ -51,7 +51,8 @@ OperationNumbers parse_ranges(const Flag& flag, const std::string& text) {
 
 std::string parse_word(const Flag& flag, const std::string& text) {
   const std::string word = flag.convert ? flag.convert(text) : text;
-  const Strings& choices = flag.choices;
+  Strings choices = flag.choices;
+  std::erase(choices, "");
   require_usage(choices.empty() || contains(choices, word),
                 fmt::format("'{}' is not one of {}", word, join(choices, ", ")));
   return word;
@@ -67,9 +68,7 @@ void parse(const Flag& flag, const std::string& text, T& value) {
   } else if constexpr (std::is_enum_v<T>) {
     value = T(std::ranges::find(flag.choices, parse_word(flag, text)) - flag.choices.begin());
   } else if constexpr (std::is_same_v<T, std::optional<glomers::CrashTolerance>>) {
-    using glomers::CrashTolerance;
-    value =
-        parse_word(flag, text) == "durable" ? CrashTolerance::durable : CrashTolerance::survivors;
+    parse(flag, text, value.emplace());
   } else if constexpr (std::is_same_v<T, Strings>) {
     value.clear();
     for (const std::string& word : split(text, ',')) {
@@ -90,33 +89,32 @@ void parse(const Flag& flag, const std::string& text, T& value) {
   }
 }
 
-/// Finds the flag for a word such as --rate or -w.
+template <class T>
+Json json_of(const Flag& flag, const T& value) {
+  if constexpr (requires { value.has_value(); })
+    return value ? json_of(flag, *value) : Json();
+  else if constexpr (std::is_same_v<T, OperationNumbers>)
+    return ranges_text(value);
+  else if constexpr (std::is_same_v<T, FaultKinds>)
+    return fault_names(value);
+  else if constexpr (std::is_enum_v<T>)
+    return flag.choices.at(static_cast<std::size_t>(value));
+  else
+    return value;
+}
+
+/// Finds the flag for a word such as --rate. Only Maelstrom's -w and -n are short forms.
 const Flag& flag_named(const std::string& word, const std::vector<Flag>& flags) {
+  const std::string long_form = word == "-w" ? "--workload" : word == "-n" ? "--node" : word;
   for (const Flag& flag : flags)
-    if (word == "--" + flag.name || word == std::string{'-', flag.letter}) return flag;
+    if (long_form == "--" + flag.name) return flag;
   throw UsageError("there is no option " + word + "; see --help");
 }
 
 }  // namespace
 
 Json Flag::value() const {
-  const auto json_of = [&](const auto* value) -> Json {
-    using T = std::remove_cvref_t<decltype(*value)>;
-    if constexpr (std::is_same_v<T, std::optional<OperationNumbers>>)
-      return *value ? Json(ranges_text(**value)) : Json();
-    else if constexpr (std::is_same_v<T, std::optional<double>>)
-      return *value ? Json(**value) : Json();
-    else if constexpr (std::is_same_v<T, std::optional<glomers::CrashTolerance>>)
-      return *value ? Json(*value == glomers::CrashTolerance::durable ? "durable" : "survivors")
-                    : Json();
-    else if constexpr (std::is_same_v<T, FaultKinds>)
-      return fault_names(*value);
-    else if constexpr (std::is_enum_v<T>)
-      return choices.at(static_cast<std::size_t>(*value));
-    else
-      return *value;
-  };
-  return std::visit(json_of, variable);
+  return std::visit([&](const auto* value) { return json_of(*this, *value); }, variable);
 }
 
 std::string Flag::text() const {
@@ -165,17 +163,17 @@ std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>&
   return given;
 }
 
-std::string describe(const std::vector<Flag>& flags) {
+std::string format_flags(const std::vector<Flag>& flags) {
   constexpr std::size_t width = 100;
   std::string text;
   for (const Flag& flag : flags) {
     if (flag.help.empty()) continue;
-    text += flag.letter != 0 ? fmt::format("  -{}, --", flag.letter) : "  --";
-    text += flag.name + (flag.is_boolean() ? "" : ' ' + flag.value_name);
-    if (const std::string value = flag.text(); !value.empty() && value != "0")
+    if (!flag.heading.empty()) text += '\n' + flag.heading + ":\n";
+    text += "  --" + flag.name + (flag.is_boolean() ? "" : ' ' + flag.value_name);
+    const std::string value = flag.text();
+    if (!value.empty() && value != "0" && !contains(flag.help, "(default: "))
       text += fmt::format(" (default: {})", value);
-    const std::string choices = flag.choices.empty() ? "" : ": " + join(flag.choices, ", ");
-    std::istringstream words(flag.help + choices);
+    std::istringstream words(flag.help);
     std::size_t column = width;
     for (std::string word; words >> word; column += 1 + word.size()) {
       const bool fits = column + 1 + word.size() <= width;

@@ -27,11 +27,12 @@ struct Flag {
   std::string help;
   double min = 0;  ///< of a number; for text or a list, 1 forbids an empty value
   double max = 1e9;
-  /// If not empty, the only allowed values. For an enum, the names of its values in order.
+  /// If not empty, the only allowed values. For an enum, the names of its values in order, with ""
+  /// for one that cannot be chosen.
   Strings choices = {};
-  char letter = 0;  ///< 'w' for -w
   /// If set, converts each word of the value. May throw UsageError.
   std::string (*convert)(const std::string& word) = nullptr;
+  std::string heading = {};  ///< of the group that this flag begins in --help
 
   bool is_boolean() const { return std::holds_alternative<bool*>(variable); }
   /// Returns the variable's value, or null if it is not set.
@@ -42,9 +43,10 @@ struct Flag {
   void set(const std::string& text) const;
 };
 
-/// Returns the flag with these allowed values.
+/// Returns the flag with these allowed values. If its help ends in a colon, appends them to it.
 inline Flag with_choices(Flag flag, const Strings& choices) {
   flag.choices = choices;
+  if (flag.help.ends_with(':')) flag.help += ' ' + join(choices, ", ");
   return flag;
 }
 
@@ -54,7 +56,8 @@ inline Flag with_choices(Flag flag, const Strings& choices) {
 std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>& flags,
                                   std::string* operand = nullptr);
 
-/// Formats the flags and their defaults for --help. Omits flags without a help text.
-std::string describe(const std::vector<Flag>& flags);
+/// Formats the flags and their defaults for --help. Omits flags without a help text. A help text
+/// may state the default itself.
+std::string format_flags(const std::vector<Flag>& flags);
 
 }  // namespace eddy

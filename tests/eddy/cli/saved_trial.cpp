@@ -1,7 +1,8 @@
-#include "tests/eddy/cli/saved_trial.hpp"
+// Runs a trial for the user: saves its files, prints its results, and shrinks a failure.
 
 #include <fmt/format.h>
 
+#include <csignal>
 #include <iostream>
 
 #include "tests/eddy/cli/commands.hpp"
@@ -10,7 +11,6 @@
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/terminal.hpp"
-#include "tests/eddy/report/timeline.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/shrink.hpp"
 
@@ -29,97 +29,97 @@ void log_network_event(const TestOptions& options, const NetworkEvent& event, Ti
 /// A trial, and the directory that stores its files.
 class SavedTrial {
  public:
-  SavedTrial(const Test& test, const SaveOptions& options, Store& store,
-             std::filesystem::path directory)
-      : test_(test), options_(options), store_(store), directory_(std::move(directory)) {
-    Provenance& from = options_.provenance;
-    if (from.again.empty()) from.again = command_line(test.options);
-    from.options = to_json(test);
-    from.build = build_text();
+  /// Creates the directory: the given one, or else a new one in the store.
+  SavedTrial(const Test& test, const SaveOptions& options, std::filesystem::path directory = {})
+      : test_(test), options_(options), directory_(std::move(directory)) {
+    if (options_.again.empty()) options_.again = command_line(test.options);
+    try {
+      if (directory_.empty())
+        directory_ = create_store_directory(options.store, test.spec->checker.name);
+      std::filesystem::create_directories(directory_ / "node-logs");
+    } catch (const std::system_error&) {
+      directory_error_ = std::current_exception();
+    }
   }
 
-  /// Runs the test and saves it. After an exception, saves the partial results and rethrows.
+  /// Runs the test. After an exception, saves the partial results and rethrows.
   void run() {
-    MessageLog log;
     ProgressLine progress;
     TrialHooks hooks = {.on_progress = progress.callback(), .driver = options_.driver};
     hooks.on_network_event = [&](const NetworkEvent& event) {
-      log.observe(event);
-      log_network_event(test_.options, event, log.messages().front().sent);
+      log_.observe(event);
+      log_network_event(test_.options, event, log_.messages().front().sent);
     };
-    const std::filesystem::path node_logs = directory_ / "node-logs";
-    const bool has_logs = store_.attempt([&] { std::filesystem::create_directories(node_logs); });
-    hooks.node_log = {has_logs ? node_logs.string() : "", test_.options.log_stderr};
+    hooks.node_log = {directory_error_ ? "" : (directory_ / "node-logs").string(),
+                      test_.options.log_stderr};
     try {
       run_trial(test_, hooks, trial_);
     } catch (const std::exception& error) {
-      trial_.result = result_of_error(test_, error);
+      set_error(error);
       progress.clear();
-      save(log);
-      if (!store_.has_failed())
-        std::cout << "the partial results are in " << directory_.string() << std::endl;
+      save();
+      std::cout << "the partial results are in " << directory_.string() << std::endl;
       throw;
     }
-    progress.clear();
-    trial_.result = diagnose(trial_, log);
-    save(log);
+    trial_.result = diagnose(trial_, log_);
   }
 
-  /// Saves the results of a trial whose process has died.
-  void record_error(const std::string& error) {
-    trial_.result = result_of_error(test_, std::runtime_error(error));
-    store_.attempt([&] { write_results(directory_, trial_, options_.provenance); });
-  }
+  void set_error(const std::exception& error) { trial_.result = result_of_error(test_, error); }
 
-  /// Prints the results, shrinks a failure, and writes the report. Returns the exit status.
+  /// Prints and saves the results, and shrinks a failure. Returns the exit status.
   int finish() {
-    std::cout << format_summary(trial_) << std::flush;
+    std::cout << format_trial(trial_) << std::flush;
+    save();
     const bool is_shrunk = !options_.no_shrink && can_shrink(trial_) && try_shrinking();
-    if (is_shrunk)
-      store_.attempt([&] { write_report(directory_); });
-    else
-      show_details();
+    if (!is_shrunk) show_details();
     // In an exploration, a schedule in which a node crashes counts like any other that fails.
     const bool has_error = !trial_.result.error.empty() && !options_.driver;
-    return store_.has_failed() || has_error ? exit_error : exit_status_of(trial_.result.verdict);
+    return has_error ? exit_error : exit_status_of(trial_.result.verdict);
   }
 
  private:
-  void write(const std::string& name, const std::string& text) {
-    store_.attempt([&] { write_file(directory_ / name, text); });
+  /// Writes all files. If it cannot, prints the command that repeats the trial, and throws.
+  void save() try {
+    if (directory_error_) std::rethrow_exception(directory_error_);
+    Json provenance = {
+        {"options", to_json(test_)}, {"again", options_.again}, {"build", build_text()}};
+    if (options_.driver) provenance["schedule"] = options_.deviations;
+    write_results(directory_, trial_, provenance);
+    if (!log_.messages().empty()) save_events();  // there are none if the trial's process died
+    write_report(directory_);
+  } catch (const std::exception&) {
+    std::cout << labeled_line("again", options_.again) << std::flush;
+    throw;
   }
 
-  void save(const MessageLog& log) {
-    write("history.jsonl", to_jsonl(trial_.history));
-    write("messages.jsonl.gz", gzip(log.to_jsonl(trial_.began)));
-    store_.attempt([&] { write_results(directory_, trial_, options_.provenance); });
+  void save_events() {
+    write_file(directory_ / "history.jsonl", to_jsonl(trial_.history));
+    write_file(directory_ / "messages.jsonl.gz", gzip(log_.to_jsonl(trial_.began)));
     if (trial_.result.passed()) return;
-    const Timeline timeline = build_timeline(trial_, log);
-    write("timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
+    const Timeline timeline = build_timeline(trial_, log_);
+    write_file(directory_ / "timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
     excerpt_ = timeline.excerpt;
   }
 
-  /// Prints the excerpt of the timeline and the command, and writes report.html.
-  void show_details() {
+  /// Prints the excerpt of the timeline, the command, and the path of the report.
+  void show_details() const {
     for (const std::string& line : excerpt_) std::cout << line << '\n';
-    std::cout << labeled_line("again", options_.provenance.again) << std::flush;
-    if (store_.attempt([&] { write_report(directory_); }))
-      std::cout << labeled_line("report",
-                                directory_.string() + "/report.html (open it in a browser)");
+    std::cout << labeled_line("again", options_.again)
+              << labeled_line("report", "{}/report.html (open it in a browser)",
+                              directory_.string());
   }
 
   /// Runs show_smallest() in a separate process, because the node may crash or hang with other
   /// seeds and operations. Returns whether the smallest test was shown.
   bool try_shrinking() {
     try {
-      const JobResult job = run_job([&] { return Json{show_smallest(), store_.has_failed()}; });
+      const JobResult job = run_job([&] { return show_smallest(); });
       if (!job.error.empty()) throw std::runtime_error(job.error);
-      if (job.value[1] == true) store_.set_failed();
-      return job.value[0];
+      return job.value;
     } catch (const Interrupted&) {
       clear_interrupt();
     } catch (const std::exception& error) {
-      std::cout << labeled_line("note", std::string("no smaller test was found: ") + error.what());
+      std::cout << labeled_line("note", "shrinking failed: {}", error.what());
     }
     return false;
   }
@@ -129,7 +129,7 @@ class SavedTrial {
     TestOptions shrunk = shrink(trial_, ProgressLine().callback());
     shrunk.log_stderr = shrunk.log_net_send = shrunk.log_net_recv = false;
     const bool was_interrupted = clear_interrupt();
-    SavedTrial smallest(resolve(shrunk), {}, store_, directory_ / "smallest");
+    SavedTrial smallest(resolve(shrunk), {}, directory_ / "smallest");
     smallest.run();
     if (!smallest.trial_.result.fails_like(trial_.result)) {
       std::cout << labeled_line(
@@ -143,23 +143,25 @@ class SavedTrial {
     const std::string faults = join(fault_names(shrunk.faults), ", ");
     if (shrunk.targeted && !was_interrupted)
       std::cout << labeled_line("faults", faults.empty() ? "none required" : "required: " + faults);
+    smallest.save();
     smallest.show_details();
     return true;
   }
 
   const Test test_;
   SaveOptions options_;
-  Store& store_;
   std::filesystem::path directory_;
+  std::exception_ptr directory_error_;  ///< why it could not be created; save() throws this
   Trial trial_;
+  MessageLog log_;
   Strings excerpt_;  ///< of the timeline; empty if the trial passed
 };
 
 }  // namespace
 
 int run_and_show(const Test& test, const SaveOptions& options) {
-  Store store(options.store, test.spec->checker.name);
-  SavedTrial saved(test, options, store, store.directory());
+  std::signal(SIGXFSZ, SIG_IGN);  // treat a file that grows too large like a full disk
+  SavedTrial saved(test, options);
   const auto run = [&] {
     saved.run();
     return saved.finish();
@@ -169,7 +171,7 @@ int run_and_show(const Test& test, const SaveOptions& options) {
   // Use a separate process, because a simulated node may crash or never return from a handler.
   const JobResult job = run_job(run);
   if (job.error.empty()) return job.value;
-  saved.record_error(job.error);
+  saved.set_error(std::runtime_error(job.error));
   return saved.finish();
 }
 

@@ -12,12 +12,11 @@
 #include <thread>
 
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/cli/suite_programs.hpp"
+#include "tests/eddy/cli/suite_rules.hpp"
 #include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
-#include "tests/eddy/report/suite_table.hpp"
 #include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
@@ -77,7 +76,7 @@ SuitePart parse_part(const std::string& line) {
   for (std::string metric; words >> metric;) {
     double limit = 0;
     require_usage(!(words >> limit).fail(), malformed);
-    require_usage(is_metric(metric), fmt::format("there is no metric '{}'", metric));
+    require_usage(find_metric(metric).has_value(), fmt::format("there is no metric '{}'", metric));
     part.limits.push_back({metric, limit});
   }
   const auto is_plain = [](unsigned char c) {
@@ -164,10 +163,10 @@ void finish_part(SuitePart& part, const SuiteOptions& options, const fs::path& d
   try {
     if (!fs::exists(latest)) throw std::runtime_error(trim(read_file(store / "output.txt")));
     if (is_maelstrom) write_report(latest);
-    judge_part(parse_results(read_results(latest)), part);
+    judge_part(read_results(latest), part);
     part.report = fs::relative(latest / "report.html", directory);
   } catch (const std::exception& error) {
-    judge_part({.has_error = true, .why = error.what()}, part);
+    judge_part({{"error", error.what()}, {"why", error.what()}}, part);
   }
   if (is_rerun) part.why = "(rerun because the machine was busy) " + part.why;
   if (!options.json && (is_rerun || !part.may_rerun)) std::cout << format_row(part) << std::flush;
@@ -208,7 +207,7 @@ void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
 bool must_run_alone(const SuitePart& part, const SuiteOptions& options) {
   if (!options.maelstrom.empty()) return true;
   return !options.simulate && !uses_our_solution(part) &&
-         std::ranges::any_of(part.limits, &Metric::is_time);
+         std::ranges::any_of(part.limits, &PartMetric::is_time);
 }
 
 void run_parts(std::vector<SuitePart>& parts, const SuiteOptions& options,
@@ -233,10 +232,9 @@ void run_parts(std::vector<SuitePart>& parts, const SuiteOptions& options,
 int run_suite(const SuiteOptions& options) {
   using enum SuitePart::Status;
   std::vector<SuitePart> parts = read_parts(options);
-  Store store(options.store, "suite");
-  if (store.has_failed()) return exit_error;
+  const fs::path directory = create_store_directory(options.store, "suite");
   catch_interrupts();
-  run_parts(parts, options, fs::canonical(store.directory()));
+  run_parts(parts, options, fs::canonical(directory));
 
   const std::string name =
       options.table.empty() ? "Gossip Glomers" : fs::path(options.table).stem().string();
@@ -245,8 +243,8 @@ int run_suite(const SuiteOptions& options) {
   std::string subtitle = build_text();
   if (options.simulate) subtitle += ", virtual time";
   if (!options.maelstrom.empty()) subtitle += ", run by the real Maelstrom";
-  const Json table = write_table(store.directory(), title, subtitle, parts);
-  const std::string page = store.directory() / "index.html";
+  const Json table = write_table(directory, title, subtitle, parts);
+  const std::string page = directory / "index.html";
   std::cout << (options.json ? dump_json(table, 2) : title + "\npage  " + page) << '\n';
 
   if (is_interrupted()) return exit_interrupted;
@@ -268,8 +266,8 @@ int suite_command(const Arguments& args) {
       {"quick", "", &options.quick, "send requests for only 5 s in each part"},
       {"simulate", "", &options.simulate, "run the nodes in virtual time"},
       {"maelstrom", "PATH", &options.maelstrom,
-       "run the tests with Maelstrom, given its directory or script"},
-      {"json", "", &options.json, "print the table as JSON"},
+       "run the tests with Maelstrom; PATH is its directory or launch script"},
+      {"json", "", &options.json, "print the results as JSON"},
       store_flag(options.store)};
   const auto given = args.parse({flags}, &options.table);
   if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();

@@ -2,13 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <csignal>
 #include <fstream>
 #include <iostream>
 #include <random>
 
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/cli/saved_trial.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/search/process_pool.hpp"
@@ -28,7 +26,7 @@ std::string coverage_lines(const SeedSearchResult& results, const Test& base) {
   }
   if (!counts.empty()) text += labeled_line("faults", join(counts, ", "));
   if (!untried.empty())
-    text += labeled_line("not tried", "{} (not injected, or had no effect)",
+    text += labeled_line("not covered", "{} (never injected, or had no effect)",
                          join(fault_names(untried), ", "));
   if (base.spec->has_transactions)
     text += labeled_line("checked", join(base.options.consistency_models, ", "));
@@ -50,11 +48,10 @@ std::string format_seeds(const SeedSearchResult& results, const Test& base) {
   std::size_t listed = 0;
   for (const auto& [seed, cause] : results.failed)
     if (++listed <= max_listed_failures) text += labeled_line("failed", "seed {}: {}", seed, cause);
-  if (results.verdict != Verdict::unknown || results.interrupted) return text;
-  return text +
-         labeled_line(
-             "verdict",
-             "unknown: too many tests were inconclusive. Choose fewer faults with --nemesis");
+  if (results.verdict == Verdict::unknown && !results.interrupted)
+    text += labeled_line(
+        "verdict", "unknown: too many tests were inconclusive. Choose fewer faults with --nemesis");
+  return text;
 }
 
 /// The faults that `eddy fuzz` uses by default. Nodes keep their memory in all of them.
@@ -91,14 +88,19 @@ void read_node_names(const std::string& file, Strings& names) {
     if (const std::string name = trim(line); !name.empty()) names.push_back(name);
 }
 
-/// Replaces the word "default" with the default faults, and sorts the list as --help does.
-FaultKinds expand_faults(const Strings& given) {
-  Strings faults = fault_names();
-  std::erase_if(faults, [&](const std::string& fault) {
-    return !contains(given, fault) &&
-           !(contains(given, "default") && contains(default_fuzz_faults, fault));
-  });
-  return faults_named(faults);
+/// Returns the named faults in the order of --help. The name "default" stands for those default
+/// faults that can take effect with this many nodes.
+FaultKinds expand_faults(const Strings& named, int node_count) {
+  FaultKinds faults;
+  for (const FaultKind fault : all_faults()) {
+    const FaultSpec& spec = fault_spec(fault);
+    const bool is_named = contains(named, spec.name);
+    const bool is_default = contains(named, "default") && contains(default_fuzz_faults, spec.name);
+    const bool is_possible = node_count != 1 || !spec.has(FaultSpec::between_nodes);
+    require_usage(is_possible || !is_named, "--nemesis " + spec.name + " needs at least two nodes");
+    if (is_possible && (is_named || is_default)) faults.push_back(fault);
+  }
+  return faults;
 }
 
 }  // namespace
@@ -109,14 +111,11 @@ int test_command(const Arguments& args) {
   SeedLimits limits = {.processes = processor_count()};
   std::string nodes_file;
   int test_count = 1;
-  const std::vector<Flag> own = {
-      {.name = "node",
-       .value_name = "NAME",
-       .variable = &options.node_names,
-       .help = "name of a node; may be repeated",
-       .letter = 'n'},
-      {"nodes-file", "FILE", &nodes_file, "file with one node name per line"},
-      {"test-count", "N", &test_count, "number of runs; stops at the first that does not pass", 1},
+  std::vector<Flag> own = {
+      {"node", "", &options.node_names, ""},
+      {"nodes-file", "", &nodes_file, ""},
+      {"test-count", "N", &test_count,
+       "run the test N times; stop at the first run that does not pass", 1},
       {"seeds", "N", &limits.seeds, "number of seeds to simulate; stops at the first failure", 1},
       {"keep-going", "", &limits.keep_going, "run all --seeds, even if one fails"}};
   // Command lines for Maelstrom may contain Jepsen's options for remote machines and logging.
@@ -128,7 +127,13 @@ int test_command(const Arguments& args) {
   for (const char* name :
        {"no-ssh", "logging-json", "leave-db-running", "strict-host-key-checking"})
     ignored.push_back({name, "", &is_set, ""});
-  const auto given = args.parse({test_flags(options), own, common_flags(limits, save), ignored});
+  std::vector<Flag> shared = test_flags(options);
+  std::ranges::find(shared, "concurrency", &Flag::name)->heading = "Workload options";
+  std::ranges::find(shared, "latency", &Flag::name)->heading = "Network and fault options";
+  std::ranges::find(shared, "crash-tolerance", &Flag::name)->heading = "Checking options";
+  std::ranges::find(shared, "log-stderr", &Flag::name)->heading = "Logging options";
+  std::ranges::find(own, "test-count", &Flag::name)->heading = "Repeating and saving tests";
+  const auto given = args.parse({shared, own, common_flags(limits, save), ignored});
 
   if (!given.contains("seed")) options.seed = std::random_device()() % 1'000'000;
   if (!nodes_file.empty()) read_node_names(nodes_file, options.node_names);
@@ -154,7 +159,6 @@ int test_command(const Arguments& args) {
 
   catch_interrupts();
   if (limits.seeds > 1) return run_seeds(tests, limits, save);
-  std::signal(SIGXFSZ, SIG_IGN);  // treat a file that grows too large like a full disk
   int status = exit_valid;
   for (int i = 0; i < test_count && status == exit_valid; ++i, ++options.seed)
     status = run_and_show(tests.test_for_seed(options.seed), save);
@@ -173,11 +177,14 @@ int fuzz_command(const Arguments& args) {
   faults.insert(faults.begin(), "default");
   std::vector<Flag> shared =
       test_flags(options, {"workload", "bin", "crash-tolerance", "consistency-models"});
-  shared.back().help =
-      "models that transactions must satisfy (default: what the node declares, or else "
-      "read-committed for txn-rw-register and strict-serializable for txn-list-append)";
-  const std::string nemesis_help = "faults that the node should survive. `default` means " +
-                                   join(default_fuzz_faults, ", ") + ". Values";
+  shared.back().help +=
+      " (default: what the node declares, or else read-committed for txn-rw-register and "
+      "strict-serializable for txn-list-append)";
+  Strings others = fault_names();
+  for (const std::string& name : default_fuzz_faults) std::erase(others, name);
+  const std::string nemesis_help =
+      fmt::format("faults to inject (default: {}; this set is named `default`). Also available: {}",
+                  join(default_fuzz_faults, ", "), join(others, ", "));
   const std::vector<Flag> own = {
       with_choices({"nemesis", "FAULT,...", &named, nemesis_help}, faults),
       {"time", "SECONDS", &limits.time_s,
@@ -193,13 +200,7 @@ int fuzz_command(const Arguments& args) {
   if (node_count > 0) options.node_count = node_count;
   options.simulate = options.strict = true;
   options.node_arguments = args.node_args;
-  options.faults = expand_faults(named);
-  if (node_count == 1)
-    for (const FaultKind fault : faults_with(FaultSpec::between_nodes, options.faults)) {
-      const std::string& name = fault_spec(fault).name;
-      require_usage(!contains(named, name), "--nemesis " + name + " needs at least two nodes");
-      std::erase(options.faults, fault);
-    }
+  options.faults = expand_faults(named, node_count);
   require_usage(!options.crash_tolerance || options.has_fault(FaultSpec::kills),
                 "--crash-tolerance needs a fault that kills nodes, as in --nemesis default,kill");
   const Test base = finish_options(options, given);

@@ -7,14 +7,98 @@
 #include <chrono>
 #include <ctime>
 #include <fstream>
-#include <iostream>
+#include <map>
 #include <stdexcept>
 #include <system_error>
+
+#include "tests/eddy/check/edn.hpp"
 
 namespace eddy {
 namespace {
 
 namespace fs = std::filesystem;
+
+const std::map<std::string, double> latency_quantiles_by_name = {
+    {"p50", 0.5}, {"p95", 0.95}, {"p99", 0.99}, {"max", 1}};
+
+/// The locations of the metrics, other than latencies.
+const std::map<std::string, std::string> metric_paths = {
+    {"msgs/op", "/net/servers/msgs-per-op"},
+    {"bytes/op", "/net/servers/bytes-per-op"},
+    {"median-ms", "/workload/stable-latencies/0.5"},
+    {"max-ms", "/workload/stable-latencies/1"},
+    {"lag-s", "/workload/worst-realtime-lag/lag"}};
+
+Json explanation_json(const Explanation& explanation) {
+  Json json = to_json(explanation);
+  json.erase("strict-only");  // it is part of the explanation, even without --strict
+  json["source"] = explanation.source;
+  json["active-faults"] = explanation.active_faults;
+  if (!explanation.cause.empty()) json["cause"] = explanation.cause;
+  return json;
+}
+
+Json result_json(const TrialResult& result) {
+  Json json = {{"valid", to_json(result.verdict)}, {"notes", result.notes}};
+  if (!result.passed()) json["why"] = result.why();
+  for (const Explanation& each : result.explanations)
+    json["explanations"].push_back(explanation_json(each));
+  if (!result.error.empty()) {
+    json["error"] = result.error;
+    return json;
+  }
+  json["workload"] = to_json(result.workload);
+  for (const auto& [name, check] : result.other_checks) json[name] = to_json(check);
+  const OperationStats all = sum_of(result.stats);
+  json["stats"].update({{"count", all.count()},
+                        {"ok-count", all.ok},
+                        {"fail-count", all.fail},
+                        {"info-count", all.info}});
+  json["latencies"] = Json::object();
+  for (const auto& [f, stats] : result.stats)
+    for (const auto& [name, q] : latency_quantiles_by_name)
+      if (stats.ok > 0) json["latencies"][f][name] = stats.latency_ms(q);
+  return json;
+}
+
+bool is_maelstrom_run(const fs::path& directory) {
+  return fs::exists(directory / "history.edn") && !fs::exists(directory / "results.json");
+}
+
+/// Returns a setting from the jepsen.log of a test that Maelstrom ran, or null if it is missing.
+Json setting_of(const fs::path& directory, const std::string& name) {
+  const std::string log = read_file_if_any(directory / "jepsen.log");
+  const std::string key = ':' + name + ' ';
+  const auto at = log.find(key);
+  if (at == std::string::npos) return nullptr;
+  const auto begin = at + key.size();
+  const bool is_list = log[begin] == '(' || log[begin] == '[';
+  const auto end = is_list ? log.find_first_of(")]", begin) + 1 : log.find_first_of("\n}", begin);
+  return read_edn(log.substr(begin, end - begin));
+}
+
+Json read_maelstrom_results(const fs::path& directory) try {
+  const History history = read_history(read_saved_history(directory));
+  const Json workload = setting_of(directory, "workload");
+  if (!workload.is_string()) throw std::runtime_error("jepsen.log does not name the workload");
+  const Checker& checker = find_checker(workload.get<std::string>());
+  Json json = result_json({check_history(checker, history, {read_models(directory)})});
+  const Json clients = setting_of(directory, "concurrency");
+  const Json nodes = setting_of(directory, "nodes");
+  json["options"] = {{"workload", workload},
+                     {"concurrency", clients},
+                     {"node-count", nodes.is_array() ? Json(nodes.size()) : clients}};
+
+  const fs::path file = directory / "results.edn";
+  const Json theirs = fs::exists(file) ? read_edn(read_file(file)) : Json();
+  const Json* const valid = find_ptr(theirs, "valid");
+  const Json* const net = find_ptr(theirs, "net");
+  json["maelstrom"]["valid"] = valid ? *valid : to_json(Verdict::unknown);
+  if (net && net->contains("servers")) json["net"] = *net;
+  return json;
+} catch (const HistoryError& error) {
+  throw std::runtime_error(directory.string() + ": " + error.what());
+}
 
 /// Returns the local time to the millisecond, as in 20261123T221044.123.
 std::string time_stamp() {
@@ -28,36 +112,22 @@ std::string time_stamp() {
 
 }  // namespace
 
-Store::Store(const fs::path& root, const std::string& workload)
-    : directory_(root / workload / time_stamp()) {
-  is_usable_ = attempt([&] {
-    fs::create_directories(root / workload);
-    if (fs::create_directory(directory_)) return;
-    directory_ += fmt::format("-{}", getpid());  // another trial began in the same millisecond
-    fs::create_directory(directory_);
-  });
-  // Replace the link atomically: another trial may be doing the same.
+fs::path create_store_directory(const fs::path& root, const std::string& workload) {
   const fs::path link = root / fmt::format("latest.{}", getpid());
-  attempt([&] {
-    fs::create_symlink(workload / directory_.filename(), link);
-    fs::rename(link, root / "latest");
-  });
-  unlink(link.c_str());  // in case it could not be renamed
-}
-
-bool Store::attempt(const std::function<void()>& write) {
-  if (!is_usable_) return false;
   try {
-    write();
-    return true;
+    fs::create_directories(root / workload);
+    fs::path name = time_stamp();
+    // Another trial may have begun in the same millisecond.
+    while (!fs::create_directory(root / workload / name)) name = time_stamp();
+    // Replace the link atomically: another trial may be doing the same.
+    fs::create_symlink(workload / name, link);
+    fs::rename(link, root / "latest");
+    return root / workload / name;
   } catch (const fs::filesystem_error& error) {
+    unlink(link.c_str());
     const fs::path& path = error.path2().empty() ? error.path1() : error.path2();
-    std::cerr << "eddy: cannot write " << path.string() << ": " << error.code().message() << '\n';
-  } catch (const std::runtime_error& error) {
-    std::cerr << "eddy: " << error.what() << '\n';
+    throw std::system_error(error.code(), "cannot write " + path.string());
   }
-  has_failed_ = true;
-  return false;
 }
 
 std::string read_file(const fs::path& path) {
@@ -80,7 +150,52 @@ void write_file(const fs::path& path, const std::string& text) {
   if (!error) return;
   std::error_code ignored;
   fs::remove(unfinished, ignored);
-  throw std::runtime_error(fmt::format("cannot write {}: {}", path.string(), error.message()));
+  throw std::system_error(error, "cannot write " + path.string());
+}
+
+void write_results(const fs::path& directory, const Trial& trial, const Json& provenance) {
+  Json json = result_json(trial.result);
+  json.update(provenance);
+  if (trial.result.error.empty()) {
+    json["net"] = trial.traffic.to_json();
+    json["rate"] = {{"target", trial.test.options.rate}, {"achieved", trial.rate()}};
+    json["was-busy"] = trial.was_busy();
+  }
+  write_file(directory / "results.json", dump_json(json, 2) + '\n');
+}
+
+Json read_results(const fs::path& directory) {
+  if (is_maelstrom_run(directory)) return read_maelstrom_results(directory);
+  const fs::path file = directory / "results.json";
+  std::optional<Json> results = try_parse(read_file(file));
+  if (!results || !results->is_object())
+    throw std::runtime_error(file.string() + " is damaged: it is not a JSON object");
+  return std::move(*results);
+}
+
+std::string read_saved_history(const fs::path& directory) {
+  if (is_maelstrom_run(directory)) return edn_to_jsonl(read_file(directory / "history.edn"));
+  return read_file_if_any(directory / "history.jsonl");
+}
+
+Strings read_models(const fs::path& directory) try {
+  if (fs::exists(directory / "results.json"))
+    return read_results(directory).at("options").at("consistency-models");
+  const Json setting = setting_of(directory, "consistency-models");
+  if (!setting.is_array()) return CheckOptions().consistency_models;
+  Strings models;
+  for (const std::string name : setting) models.push_back(canonical_model_name(name));
+  return models;
+} catch (const std::exception& error) {
+  throw HistoryError(error.what());
+}
+
+std::optional<Json::json_pointer> find_metric(const std::string& name) {
+  if (metric_paths.contains(name)) return Json::json_pointer(metric_paths.at(name));
+  for (const auto& [quantile, q] : latency_quantiles_by_name)
+    if (const std::string suffix = '-' + quantile + "-ms"; name.ends_with(suffix))
+      return Json::json_pointer("/latencies") / name.substr(0, name.rfind(suffix)) / quantile;
+  return std::nullopt;
 }
 
 }  // namespace eddy

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <ctime>
 
 #include "tests/eddy/report/report.hpp"
@@ -23,16 +22,17 @@ std::string format_figure(std::optional<double> figure) {
 }
 
 /// Returns "msgs/op 1.08 (< 30)".
-std::string format_metric(const Metric& metric) {
+std::string format_metric(const PartMetric& metric) {
   const std::string text = metric.name + ' ' + format_figure(metric.value);
-  if (!metric.limit) return text;
-  return text + (metric.meets_limit() ? " (< " : " (NOT < ") + format_figure(metric.limit) + ')';
+  if (!metric.limit || !metric.value) return text;
+  return text + (metric.meets_limit() ? " (< " : " (over the limit of ") +
+         format_figure(metric.limit) + ')';
 }
 
 /// Returns a row in the format that table.html reads.
 Json row_of(const SuitePart& part) {
   Json metrics = Json::array();
-  for (const Metric& metric : part.metrics)
+  for (const PartMetric& metric : part.metrics)
     metrics.push_back({{"name", metric.name},
                        {"value", metric.value ? Json(*metric.value) : Json()},
                        {"limit", metric.limit ? Json(*metric.limit) : Json()},
@@ -50,36 +50,9 @@ Json row_of(const SuitePart& part) {
 
 }  // namespace
 
-void judge_part(const SavedResults& results, SuitePart& part) {
-  using enum SuitePart::Status;
-  const Verdict verdict = results.verdict;
-  part.status = verdict == Verdict::valid ? valid : verdict == Verdict::invalid ? invalid : unknown;
-  if (results.has_error) part.status = error;
-  part.why = results.why;
-  part.notes = results.notes;
-
-  part.metrics = part.status == error ? std::vector<Metric>() : part.limits;
-  for (const std::string name : {"msgs/op", "bytes/op", "lag-s"})
-    if (results.metrics.contains(name) && std::ranges::count(part.limits, name, &Metric::name) == 0)
-      part.metrics.push_back({name});
-  bool exceeds_count = false;  // of messages or bytes, which a rerun would not change
-  for (Metric& metric : part.metrics) {
-    if (results.metrics.contains(metric.name)) metric.value = results.metrics.at(metric.name);
-    if (!metric.meets_limit() && part.status == valid) part.status = over_limit;
-    exceeds_count |= !metric.meets_limit() && !metric.is_time();
-  }
-
-  part.may_rerun = results.was_busy && !exceeds_count &&
-                   (part.status == over_limit || results.lacks_only_availability);
-  if (results.was_busy && part.status == over_limit) {
-    part.status = unknown;
-    part.why = "the machine was busy, so these metrics say nothing about the node";
-  }
-}
-
 std::string format_row(const SuitePart& part) {
   Strings metrics;
-  for (const Metric& metric : part.metrics) metrics.push_back(format_metric(metric));
+  for (const PartMetric& metric : part.metrics) metrics.push_back(format_metric(metric));
   std::string text = fmt::format("{:14} {:11}{:19} {}\n", part.name, name_of(part.status),
                                  part.program.filename().string(), join(metrics, ", "));
   if (!part.why.empty()) text += fmt::format("{:26}{}\n", "", part.why);

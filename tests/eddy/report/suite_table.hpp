@@ -5,14 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "tests/eddy/report/results_file.hpp"
+#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/check/text.hpp"
 
 // The table of a suite's results, for the terminal and as a page.
 
 namespace eddy {
 
-struct Metric {
-  std::string name;                  ///< see is_metric()
+struct PartMetric {
+  std::string name;                  ///< see find_metric()
   std::optional<double> limit = {};  ///< exclusive
   std::optional<double> value = {};
 
@@ -30,18 +31,15 @@ struct SuitePart {
   std::string workload;
   std::string options;            ///< of `eddy test`
   std::filesystem::path program;  ///< empty if the options contain --bin, or if none was found
-  std::vector<Metric> limits;
+  std::vector<PartMetric> limits;
 
   Status status = Status::not_run;
   std::string why;
-  std::vector<Metric> metrics;
+  std::vector<PartMetric> metrics;
   Strings notes;
   std::string report;      ///< a link, relative to the page
   bool may_rerun = false;  ///< on a busy machine, it missed only time limits or its availability
 };
-
-/// Judges the part by its results and its limits.
-void judge_part(const SavedResults& results, SuitePart& part);
 
 /// Returns the part's lines for the terminal.
 std::string format_row(const SuitePart& part);

@@ -50,7 +50,7 @@ std::string note_lines(const Strings& notes) {
   return text;
 }
 
-std::string format_summary(const Trial& trial) {
+std::string format_trial(const Trial& trial) {
   const TrialResult& result = trial.result;
   if (!result.passed()) return verdict_lines(result);  // the metrics are in the report
   const Traffic& traffic = trial.traffic;

@@ -24,7 +24,7 @@ std::string labeled_line(const std::string& label,
 std::string note_lines(const Strings& notes);
 
 /// Returns the verdict, its explanations, the notes and, if the trial passed, its metrics.
-std::string format_summary(const Trial& trial);
+std::string format_trial(const Trial& trial);
 /// Includes only the metrics that follow from the history, but does so for any verdict.
 std::string format_summary(const TrialResult& result);
 

@@ -84,7 +84,9 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
   }
   CHECK(eddy.run("--help") == 0);
   CHECK(eddy.run("test --help") == 0);
-  CHECK(contains(eddy.output(), "--latency MS\n"));
+  CHECK(contains(eddy.output(), "Network and fault options:\n  --latency MS\n"));
+  CHECK(eddy.run("check --help") == 0);
+  CHECK(contains(eddy.output(), "--consistency-models MODEL,...\n"));  // the default varies
 }
 
 TEST_CASE("the last value of an option counts, and lists grow") {
@@ -112,6 +114,10 @@ TEST_CASE("if the store cannot be written, the verdict is printed all the same")
   CHECK(eddy.run(simulated + "-w echo --store output/store") == 255);
   CHECK(contains(eddy.output(), "verdict     valid"));
   CHECK(contains(eddy.output(), ": Not a directory\n"));
+  CHECK(eddy.run(simulated + "-w echo --rate 50 --store output/store -- --bug wrong-echo") == 255);
+  CHECK(contains(eddy.output(), "verdict     INVALID\nwhy "));
+  CHECK(contains(eddy.output(), "\nagain "));
+  CHECK_FALSE(contains(eddy.output(), "smallest"));
   CHECK(eddy.run(simulated + "-w echo --rate 100", "ulimit -f 16 && ") == 255);
   CHECK(contains(eddy.output(), "history.jsonl: File too large\n"));
   CHECK(latest_results(eddy)["valid"] == true);
@@ -142,10 +148,13 @@ TEST_CASE("a damaged results.json is named") {
   for (const char* text : {"{\"valid\": tr", "[]"}) {
     eddy.write("store/latest/results.json", text);
     for (const char* command : {"report", "check -w txn-rw-register store/latest"}) {
-      CHECK(eddy.run(command) == 254);
+      CHECK(eddy.run(command) == (command == std::string("report") ? 255 : 254));
       CHECK(contains(eddy.output(), "store/latest/results.json is damaged"));
+      CHECK_FALSE(contains(eddy.output(), "directory of one test"));
     }
   }
+  CHECK(eddy.run("report store") == 254);
+  CHECK(contains(eddy.output(), "store is not the directory of one test"));
 }
 
 TEST_CASE("options of Maelstrom that have no effect get a note, and leave the verdict alone") {

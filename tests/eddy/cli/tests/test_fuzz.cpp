@@ -48,7 +48,7 @@ TEST_CASE("fuzz uses only the listed faults, and passes arguments on to the node
   CHECK(eddy.run(fuzz + " -w unique-ids --nemesis default,kill") == 1);
   CHECK(contains(eddy.output(), "duplicated"));
   CHECK(eddy.run(fuzz + " -w echo --nemesis kill") == 0);
-  CHECK(contains(eddy.output(), " kill\nnot tried   partition"));
+  CHECK(contains(eddy.output(), " kill\nnot covered partition"));
   CHECK(eddy.run(fuzz + " -w echo -- --bug exit") == 1);
   CHECK(eddy.run(fuzz + " -w echo --nemesis meteor") == 254);
 }
@@ -64,7 +64,7 @@ TEST_CASE("a targeted test with pauses does not blame a node for a late reply") 
 TEST_CASE("fuzz does not count faults without effect as covered") {
   CommandLine eddy;
   CHECK(eddy.run("fuzz -w echo --seed 1 --seeds 8 --nemesis partition,services,skew") == 0);
-  CHECK(contains(eddy.output(), " skew\nnot tried   partition"));
+  CHECK(contains(eddy.output(), " skew\nnot covered partition"));
   CHECK(contains(eddy.output(), "slow, services, pause"));
 }
 

@@ -3,10 +3,11 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/cli/suite_programs.hpp"
+#include "tests/eddy/cli/suite_rules.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
+#include "tests/eddy/report/store.hpp"
 
 using namespace eddy;
 namespace fs = std::filesystem;
@@ -25,7 +26,52 @@ class SuiteRunner : public CommandLine {
   }
 };
 
+using PartStatus = SuitePart::Status;
+
+SuitePart part_with(const Json& results, const std::vector<PartMetric>& limits = {}) {
+  SuitePart part;
+  part.limits = limits;
+  judge_part(results, part);
+  return part;
+}
+
 }  // namespace
+
+TEST_CASE("a metric beyond its limit means nothing if the machine was busy") {
+  const Json wordy = {{"valid", true}, {"net", {{"servers", {{"bytes-per-op", 400}}}}}};
+  CHECK(format_row(part_with(wordy)).ends_with(" bytes/op 400\n"));
+  CHECK(part_with(wordy, {{"bytes/op", 300}}).status == PartStatus::over_limit);
+  const Json slow = {{"valid", true}, {"net", {{"servers", {{"msgs-per-op", 40}}}}}};
+  const auto row_with = [&](const Json& more) {
+    Json results = slow;
+    results.update(more);
+    return part_with(results, {{"msgs/op", 30}});
+  };
+  CHECK(row_with(Json::object()).status == PartStatus::over_limit);
+  const SuitePart busy = row_with({{"was-busy", true}});
+  CHECK(busy.status == PartStatus::unknown);
+  CHECK(busy.may_rerun == false);  // it is not a time limit
+  Json busy_and_wordy = wordy;
+  busy_and_wordy["was-busy"] = true;
+  CHECK(part_with(busy_and_wordy, {{"bytes/op", 300}}).may_rerun == false);
+  CHECK(busy.why == "the machine was busy, so these metrics are unreliable");
+}
+
+TEST_CASE("an operation's latencies are metrics of a table") {
+  const Json results = {{"valid", true}, {"latencies", {{"read-all", {{"p99", 7}}}}}};
+  CHECK(part_with(results, {{"read-all-p99-ms", 8}}).status == PartStatus::valid);
+  CHECK(part_with(results, {{"read-all-p99-ms", 6}}).status == PartStatus::over_limit);
+  CHECK_FALSE(find_metric("read-all-p98-ms"));
+}
+
+TEST_CASE("a test without a verdict has a row in a table") {
+  CHECK(part_with({{"valid", false}, {"error", "n0 exited"}}).status == PartStatus::error);
+}
+
+TEST_CASE("a part that Maelstrom ran gets Maelstrom's verdict") {
+  CHECK(part_with({{"valid", true}, {"maelstrom", {{"valid", false}}}}).status ==
+        PartStatus::invalid);
+}
 
 TEST_CASE("a suite holds metrics against their limits, and its page links to the reports") {
   SuiteRunner eddy;

@@ -122,10 +122,6 @@ testReport("broadcast-smallest", "the first finding explains why values are lost
   assert.match(text, /nodes sent nothing to each other/);
 });
 
-testReport("broadcast-smallest", "the smallest test links to the original", async (page) => {
-  assert.equal(await page.locator('a[href="../report.html"]').count(), 1);
-});
-
 testReport("kafka-invalid", "a finding shows the log of its key", async (page) => {
   await showFirstFinding(page);
   assert.ok(await page.locator(".log td").count() > 0);

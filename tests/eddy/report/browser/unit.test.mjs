@@ -88,7 +88,7 @@ test("integers beyond 2^53 stay exact", {skip}, () => {
 test("control characters that could disguise text are escaped", async () => {
   const textContent = gzipSync(JSON.stringify({why: "a\u009b\u202eb"})).toString("base64");
   globalThis.document = {
-    getElementById: (id) => /results|links/.test(id) && {textContent, remove() {}},
+    getElementById: (id) => id === "data-results" && {textContent, remove() {}},
   };
   assert.equal((await loadData()).results.why, "a\\u009b\\u202eb");
 });

@@ -1,6 +1,6 @@
 // The page's model of a trial: its lanes, operations, messages and faults.
 //
-// Times are in microseconds since the first operation, so setup messages have negative times.
+// Times are in microseconds since the start of the main phase; setup messages have negative times.
 // Anything with a duration starts at `t0` and ends at `t1`.
 
 import {parseJson} from "./load.js";
@@ -30,12 +30,12 @@ const WORKLOADS = {
 };
 
 /** Builds the model from the result of loadData(). */
-export function buildTrial({results, history, faults, messageLines, links}) {
+export function buildTrial({results, history, faults, messageLines}) {
   const options = results.options ?? {}, nodeCount = options["node-count"] || 1;
   const name = options.workload ?? "";
   const description = options.custom ? {} : WORKLOADS[name];
   const trial = {
-    results, options, links, messageLines,
+    results, options, messageLines,
     workload: {name, valueName: "", formats: {}, charts: [], hasLogs: false, ...description},
     nodes: options.nodes ?? Array.from({length: nodeCount}, (_, i) => "n" + i),
     workerCount: options.concurrency || nodeCount,
@@ -211,7 +211,7 @@ function linkToOperation(trial, time, {src, dest, body}, opByRequest) {
   const op = ops[upperBound(ops.length, (i) => ops[i].t0, time + 1) - 1];
   const id = op && time <= op.t1 + 1 ? op.id : -1;
   // The process number determines neither: some workloads keep a client after a timeout, and a
-  // worker moves to another node when its own is gone.
+  // worker moves to another node when its own has crashed permanently.
   if (id >= 0 && trial.nodes.includes(dest)) {
     op.client ??= src;
     op.node ??= dest;

@@ -8,10 +8,8 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/report.hpp"
-#include "tests/eddy/report/results_file.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/suite_table.hpp"
-#include "tests/eddy/report/timeline.hpp"
 
 namespace fs = std::filesystem;
 using namespace eddy;
@@ -79,15 +77,6 @@ std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faul
   std::vector<std::string> causes;
   for (const Explanation& each : trial.result.explanations) causes.push_back(each.cause);
   return causes;
-}
-
-using PartStatus = SuitePart::Status;
-
-SuitePart part_with(const Json& results, const std::vector<Metric>& limits = {}) {
-  SuitePart part;
-  part.limits = limits;
-  judge_part(parse_results(results), part);
-  return part;
 }
 
 struct RunDirectory {
@@ -172,7 +161,7 @@ TEST_CASE("the messages tell why a node lacks a value") {
                                 .history();
   CHECK(causes_of_loss(gossip, cut, partition, 3)[0] ==
         "n1 never received value 7: it was sent 3 times between 0.000 s and 2.000 s, and lost each "
-        "time. The link came back at 4.000 s, and no node sent it again.");
+        "time. n1 was reachable again at 4.000 s, but no node resent the value.");
   const History kill = Script().at_ms(500).fault("kill", {"n1"}).history();
   CHECK(causes_of_loss(gossip, {}, kill)[0] == "n1 lost value 7 when it was killed at 0.500 s.");
   // The log leaves the values of a long message out, so it does not show which ones arrived.
@@ -261,6 +250,12 @@ TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a n
         15);
 }
 
+TEST_CASE("the excerpt of a long timeline says that messages were not recorded") {
+  MessageLog log(100);
+  for (int i = 0; i < 103; ++i) log_message(log, {"n0", "lin-kv", {{"type", "read"}}}, i * 1ms);
+  CHECK(build_timeline(Trial(), log).excerpt.back() == "(3 later messages were not recorded)");
+}
+
 TEST_CASE("timeouts that no fault explains are listed first") {
   const auto first_explanation = [](const Script& script, bool was_explored = false) {
     const MessageLog log;
@@ -280,37 +275,6 @@ TEST_CASE("timeouts that no fault explains are listed first") {
         "1 of 1 `read` operations timed out while no fault was active; see the log of n0.");
   CHECK(first_explanation(timeout, /*was_explored=*/true) == "");
   CHECK(first_explanation(Script().fault("kill", {"n0"}).at_ms(5).invoke(0, "read").info(0)) == "");
-}
-
-TEST_CASE("a metric beyond its limit means nothing if the machine was busy") {
-  const Json wordy = {{"valid", true}, {"net", {{"servers", {{"bytes-per-op", 400}}}}}};
-  CHECK(format_row(part_with(wordy)).ends_with(" bytes/op 400\n"));
-  CHECK(part_with(wordy, {{"bytes/op", 300}}).status == PartStatus::over_limit);
-  const Json slow = {{"valid", true}, {"net", {{"servers", {{"msgs-per-op", 40}}}}}};
-  const auto row_with = [&](const Json& more) {
-    Json results = slow;
-    results.update(more);
-    return part_with(results, {{"msgs/op", 30}});
-  };
-  CHECK(row_with(Json::object()).status == PartStatus::over_limit);
-  const SuitePart busy = row_with({{"was-busy", true}});
-  CHECK(busy.status == PartStatus::unknown);
-  CHECK(busy.may_rerun == false);  // it is not a time limit
-  Json busy_and_wordy = wordy;
-  busy_and_wordy["was-busy"] = true;
-  CHECK(part_with(busy_and_wordy, {{"bytes/op", 300}}).may_rerun == false);
-  CHECK(busy.why == "the machine was busy, so these metrics say nothing about the node");
-}
-
-TEST_CASE("an operation's latencies are metrics of a table") {
-  const Json results = {{"valid", true}, {"latencies", {{"read-all", {{"p99", 7}}}}}};
-  CHECK(part_with(results, {{"read-all-p99-ms", 8}}).status == PartStatus::valid);
-  CHECK(part_with(results, {{"read-all-p99-ms", 6}}).status == PartStatus::over_limit);
-  CHECK_FALSE(is_metric("read-all-p98-ms"));
-}
-
-TEST_CASE("a test without a verdict has a row in a table") {
-  CHECK(part_with({{"valid", false}, {"error", "n0 exited"}}).status == PartStatus::error);
 }
 
 TEST_CASE("a test of the real Maelstrom is judged and reported") {
@@ -334,7 +298,6 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
   CHECK(results["options"]["concurrency"] == 2);
   CHECK(results["net"]["servers"]["msgs-per-op"] == 1.5);
   CHECK(results["maelstrom"]["valid"] == false);
-  CHECK(parse_results(results).verdict == Verdict::invalid);
   CHECK(fs::exists(write_report(directory.path)));
 }
 
@@ -347,7 +310,9 @@ TEST_CASE("a test of the real Maelstrom may have an empty history") {
 
 TEST_CASE("text from a node cannot add tags to a table's page") {
   const RunDirectory directory;
-  const SuitePart part = part_with({{"valid", false}, {"why", "<!--<script>"}});
+  SuitePart part;
+  part.status = SuitePart::Status::invalid;
+  part.why = "<!--<script>";
   write_table(directory.path, "Tests", "", {part});
   const std::string page = read_file(directory.path / "index.html");
   CHECK(contains(page, "\"invalid\""));

@@ -21,10 +21,9 @@ struct StoreDirectory {
 
 TEST_CASE("a store has a directory for each test, and a link to the latest") {
   const StoreDirectory directory;
-  for (int i = 0; i < 2; ++i) {
-    Store store(directory.path, "echo");
-    write_file(store.directory() / "run", std::to_string(i));
-  }
+  for (int i = 0; i < 2; ++i)
+    write_file(create_store_directory(directory.path, "echo") / "run", std::to_string(i));
+  CHECK(std::distance(fs::directory_iterator(directory.path / "echo"), {}) == 2);
   const fs::path latest = directory.path / "latest";
   CHECK(read_file(latest / "run") == "1");
 }
@@ -42,16 +41,10 @@ TEST_CASE("a file that cannot be written leaves nothing behind") {
                     "cannot write " + missing.string() + ": No such file or directory");
 }
 
-TEST_CASE("a store reports the files that it cannot write, and goes on") {
+TEST_CASE("a store that cannot be created is named") {
   const StoreDirectory directory;
-  Store store(directory.path / "store", "echo");
-  CHECK(!store.has_failed());
-  CHECK(!store.attempt([&] { write_file(store.directory() / "none/history.jsonl", ""); }));
-  CHECK(store.attempt([&] { write_file(store.directory() / "history.jsonl", ""); }));
-  CHECK(store.has_failed());
-
   std::ofstream(directory.path / "file") << "no directory";
-  Store impossible(directory.path / "file", "echo");
-  CHECK(impossible.has_failed());
-  CHECK(!impossible.attempt([] {}));
+  CHECK_THROWS_WITH(
+      create_store_directory(directory.path / "file", "echo"),
+      "cannot write " + (directory.path / "file/echo").string() + ": Not a directory");
 }

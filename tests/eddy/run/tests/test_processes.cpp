@@ -25,7 +25,7 @@ TestOptions process_options(const std::string& workload, const std::string& bug 
 
 TEST_CASE("good processes pass, and bad ones fail") {
   const Trial good = run_trial(process_options("echo"));
-  INFO(format_summary(good));
+  INFO(format_trial(good));
   CHECK(good.result.passed());
   CHECK(good.result.stats.at("echo").ok > 50);
   CHECK(good.traffic.server_messages == 0);

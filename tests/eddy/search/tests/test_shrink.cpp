@@ -10,8 +10,8 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/terminal.hpp"
-#include "tests/eddy/report/timeline.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/shrink.hpp"
 

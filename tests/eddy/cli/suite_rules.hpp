@@ -3,7 +3,9 @@
 #include <filesystem>
 #include <string>
 
-// Finds the program for each part of a suite among the user's files.
+#include "tests/eddy/report/suite_table.hpp"
+
+// The rules of a suite: which program runs a part, and whether the part passes.
 
 namespace eddy {
 
@@ -13,5 +15,8 @@ namespace eddy {
 /// challenge, then one for a later part. Never returns a program for an earlier part.
 std::filesystem::path find_program(const std::filesystem::path& directory, const std::string& part,
                                    const std::string& workload);
+
+/// Judges the part by its limits and its results.json. Uses Maelstrom's verdict, if any.
+void judge_part(const Json& results, SuitePart& part);
 
 }  // namespace eddy
