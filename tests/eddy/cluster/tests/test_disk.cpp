@@ -12,6 +12,7 @@
 #include "tests/eddy/cluster/traced/disk.hpp"
 
 using namespace eddy;
+using traced::Disk;
 
 namespace {
 

@@ -8,7 +8,7 @@
 
 #include "tests/eddy/cluster/os.hpp"
 
-namespace eddy {
+namespace eddy::traced {
 namespace {
 
 namespace fs = std::filesystem;
@@ -161,12 +161,8 @@ void Disk::sync(const fs::path& file, std::optional<Range> range) {
     synced_tree_ = scan();
   else
     record_write(file);  // writes elsewhere are not recorded
-  if (const auto found = find_file(file)) {
-    if (range)
-      found->sync(range->first, range->second);
-    else
-      found->sync();
-  }
+  if (const auto found = find_file(file))
+    range ? found->sync(range->first, range->second) : found->sync();
   std::erase_if(files_, [](const auto& entry) {  // files that no name can reach any more
     return entry.second.use_count() == 1 && entry.second->had_name &&
            entry.second->status().st_nlink == 0;
@@ -224,4 +220,4 @@ Strings Disk::lose_unsynced(Random& random) {
   return {changed.begin(), changed.end()};
 }
 
-}  // namespace eddy
+}  // namespace eddy::traced

@@ -11,7 +11,7 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/latency.hpp"
 
-namespace eddy {
+namespace eddy::traced {
 
 /// Models what a power failure leaves of a directory:
 /// - each file keeps its synced contents, and a random prefix of the later changes;
@@ -62,4 +62,4 @@ class Disk {
   Tree synced_tree_;
 };
 
-}  // namespace eddy
+}  // namespace eddy::traced

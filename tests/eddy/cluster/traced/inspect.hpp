@@ -1,13 +1,13 @@
 #pragma once
 
-// Access to another thread: its memory, its registers, and its files in /proc.
+// Access to another thread: its memory, its registers, its program, and its files in /proc.
 
 #include <fstream>
 
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/traced/processor.hpp"
 
-namespace eddy {
+namespace eddy::traced {
 
 inline bool read_memory(pid_t tid, std::uint64_t address, void* data, std::size_t size) {
   const iovec here = {data, size};
@@ -15,10 +15,10 @@ inline bool read_memory(pid_t tid, std::uint64_t address, void* data, std::size_
   return process_vm_readv(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
 }
 
-inline bool write_memory(pid_t tid, std::uint64_t address, const void* data, std::size_t size) {
-  const iovec here = {const_cast<void*>(data), size};
-  const iovec there = {reinterpret_cast<void*>(address), size};
-  return process_vm_writev(tid, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+inline void write_memory(pid_t tid, std::uint64_t address, std::string_view bytes) {
+  const iovec here = {const_cast<char*>(bytes.data()), bytes.size()};
+  const iovec there = {reinterpret_cast<void*>(address), bytes.size()};
+  process_vm_writev(tid, &here, 1, &there, 1, 0);
 }
 
 inline Registers get_registers(pid_t tid) {
@@ -43,7 +43,7 @@ inline Time read_time(pid_t tid, std::uint64_t address, Time unit = Time(1)) {
 
 inline void write_time(pid_t tid, std::uint64_t address, Time time, Time unit = Time(1)) {
   const std::int64_t parts[2] = {time / 1s, time % 1s / unit};
-  if (address != 0) write_memory(tid, address, parts, sizeof parts);
+  if (address != 0) write_memory(tid, address, bytes_of(parts));
 }
 
 inline std::string proc_path(pid_t tid, std::string_view name) {
@@ -58,6 +58,27 @@ inline std::string fd_path(pid_t tid, std::uint64_t fd) {
 inline std::string file_of(pid_t tid, std::uint64_t fd) {
   std::error_code closed;
   return std::filesystem::read_symlink(fd_path(tid, fd), closed);
+}
+
+inline bool has_in_first_bytes(const std::string& file, std::size_t count, std::string_view text) {
+  std::string bytes(count, '\0');
+  std::ifstream(file, std::ios::binary).read(bytes.data(), std::ssize(bytes));
+  return bytes.find(text) != std::string::npos;
+}
+
+/// A line of /proc/TID/maps.
+struct Mapping {
+  std::uint64_t begin = 0, end = 0, offset = 0;
+  std::string permissions;
+  std::string file;  ///< empty if the memory is anonymous
+};
+
+inline std::istream& operator>>(std::istream& maps, Mapping& mapping) {
+  char dash = 0;
+  maps >> std::hex >> mapping.begin >> dash >> mapping.end >> mapping.permissions >> mapping.offset;
+  std::getline(maps, mapping.file);
+  mapping.file.erase(0, mapping.file.find('/'));  // the device and the inode
+  return maps;
 }
 
 /// A file in /proc/TID whose lines have the form "label: number".
@@ -90,4 +111,4 @@ inline std::uint64_t effective_signals(const ProcFile& status) {
   return ~ignored & ~status.number("SigBlk", 16);
 }
 
-}  // namespace eddy
+}  // namespace eddy::traced

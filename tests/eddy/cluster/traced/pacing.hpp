@@ -4,7 +4,7 @@
 
 #include "tests/eddy/cluster/latency.hpp"
 
-namespace eddy {
+namespace eddy::traced {
 
 /// Linux ends waits up to this much late (prctl(2), PR_SET_TIMERSLACK).
 constexpr Time timer_slack = 50us;
@@ -15,7 +15,7 @@ struct ClockPage {
   std::int64_t wall_offset_ns = 0;  ///< wall clock minus monotonic clock
   std::int64_t spin_count = 0;      ///< of the running thread; see Pacing::count_as_spin()
 
-  /// After this many clock reads in a row, the clock's code calls the tracer (launch.cpp).
+  /// After this many clock reads in a row, the clock's code calls the tracer (launcher.cpp).
   static constexpr std::int64_t reads_per_call = 100;
   /// The first clock read takes this long, the second twice as long, and so on. A thread that
   /// spins therefore makes progress, and one that times its own work never measures 0.
@@ -120,4 +120,4 @@ class Pacing {
   Time backoff_{0};  ///< how long its last preemption lasted
 };
 
-}  // namespace eddy
+}  // namespace eddy::traced

@@ -13,9 +13,8 @@
 #include <utility>
 #include <vector>
 
-namespace eddy {
+namespace eddy::traced {
 
-using Syscalls = std::vector<std::uint64_t>;
 constexpr int no_syscall = 60'000;  ///< a number that no system call has
 /// With this call, the clock's code tells the tracer that a thread is spinning on the clock.
 constexpr int clock_call = no_syscall + 9;
@@ -116,4 +115,4 @@ const std::vector<std::pair<std::string, std::string>> cycle_counters;  // Go us
 
 #endif
 
-}  // namespace eddy
+}  // namespace eddy::traced

@@ -2,13 +2,13 @@
 
 #include <limits.h>
 #include <linux/futex.h>
-#include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 
-namespace eddy {
+#include "tests/eddy/cluster/traced/syscall_filter.hpp"
+
+namespace eddy::traced {
 namespace {
 
 // Kernel-internal results of a call that a signal has interrupted (linux/errno.h).
@@ -38,10 +38,6 @@ Time sleep_deadline(const TracedThread& thread, Time now) {
   if (thread.call() == SYS_nanosleep) return relative_deadline(thread, thread.arg(0), now);
   if (thread.arg(1) & TIMER_ABSTIME) return absolute_deadline(thread, thread.arg(2), thread.arg(0));
   return relative_deadline(thread, thread.arg(2), now);
-}
-
-bool inherits_priority(std::uint64_t operation) {
-  return operation == FUTEX_LOCK_PI || operation == FUTEX_LOCK_PI2 || operation == FUTEX_UNLOCK_PI;
 }
 
 Time futex_deadline(const TracedThread& thread, Time now) {
@@ -96,23 +92,21 @@ std::optional<std::int64_t> emulate_query(TracedThread& thread, Time now) {
       return 0;
     case SYS_time: {
       const std::int64_t seconds = (now + node.clock_offset(CLOCK_REALTIME)) / 1s;
-      if (thread.arg(0) != 0) write_memory(tid, thread.arg(0), &seconds, sizeof seconds);
+      if (thread.arg(0) != 0) write_memory(tid, thread.arg(0), bytes_of(seconds));
       return seconds;
     }
-    case SYS_getrusage: {  // real CPU usage differs from run to run
-      const rusage none = {};
-      write_memory(tid, thread.arg(1), &none, sizeof none);
+    case SYS_getrusage:  // real CPU usage differs from run to run
+      write_memory(tid, thread.arg(1), std::string(sizeof(rusage), '\0'));
       return 0;
-    }
     case SYS_getrandom: {
       std::string bytes(std::min<std::size_t>(thread.arg(1), 1 << 20), '\0');
-      for (char& byte : bytes) byte = static_cast<char>(node.random.next() >> 32);
-      write_memory(tid, thread.arg(0), bytes.data(), bytes.size());
+      for (char& byte : bytes) byte = static_cast<char>(node.random().next() >> 32);
+      write_memory(tid, thread.arg(0), bytes);
       return std::ssize(bytes);
     }
     case SYS_sched_getaffinity: {  // Go and Java start one thread per processor
       const std::uint64_t two_processors = 3;
-      write_memory(tid, thread.arg(2), &two_processors, sizeof two_processors);
+      write_memory(tid, thread.arg(2), bytes_of(two_processors));
       return std::int64_t{sizeof two_processors};
     }
     default:
@@ -132,24 +126,91 @@ bool set_timer_file(SyscallEmulator::AlarmId id, Time time) {
   return is_timer;
 }
 
+/// Returns the descriptor of the file that the thread's call may change, if any.
+std::optional<std::uint64_t> changed_fd(const TracedThread& thread) {
+  if (thread.call() == SYS_mmap) return thread.arg(4);
+  if (thread.call() == SYS_splice || thread.call() == SYS_copy_file_range) return thread.arg(2);
+  if (thread.is_writing() || contains(file_changing_calls, thread.call())) return thread.arg(0);
+  return std::nullopt;
+}
+
+/// Called when a call returns that may have changed a file in the node's directory.
+void record_change(const TracedThread& thread, Disk& disk) {
+  const std::uint64_t call = thread.call();
+  const std::uint64_t fd = changed_fd(thread).value_or(0);
+  const std::string file = fd_path(thread.tid, fd);
+  if (call == SYS_ftruncate) return disk.record_truncation();
+  if (call == SYS_mmap) return disk.record_write(file);
+
+  const ProcFile info(thread.tid, "fdinfo/" + std::to_string(fd));
+  auto end = static_cast<off_t>(info.number("pos", 10));
+  std::uint64_t flags = info.number("flags", 8);
+  if (call == SYS_pwritev2 && thread.arg(5) & (RWF_DSYNC | RWF_SYNC)) flags |= O_DSYNC;
+  if (call == SYS_pwritev2 && thread.arg(5) & RWF_APPEND) flags |= O_APPEND;
+  const bool has_offset = call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2;
+  const auto count = static_cast<off_t>(get_registers(thread.tid).result());
+  if (const auto offset = static_cast<off_t>(thread.arg(3)); has_offset && offset >= 0)
+    end = offset + count;
+  if (flags & O_APPEND) end = static_cast<off_t>(std::filesystem::file_size(file));
+  std::optional<Disk::Range> range;
+  if (has_offset || thread.is_writing()) range = {end - count, end};
+  if (count < 0) return;
+  disk.record_write(file, range);
+  if (flags & O_DSYNC) disk.sync(file, range);
+}
+
+/// msync() with MS_SYNC: syncs the parts of files that have shared mappings at these addresses.
+void sync_mappings(const TracedThread& thread, Disk& disk, std::uint64_t from, std::uint64_t size) {
+  const auto page_bytes = static_cast<std::uint64_t>(getpagesize());
+  if (from % page_bytes != 0) return;  // EINVAL
+  const std::uint64_t to = from + (size + page_bytes - 1) / page_bytes * page_bytes;
+  std::ifstream maps(proc_path(thread.tid, "maps"));
+  for (Mapping mapping; maps >> mapping;) {
+    const auto& [begin, end, offset, permissions, file] = mapping;
+    if (!permissions.ends_with('s') || end <= from || begin >= to) continue;
+    if (!file.ends_with(" (deleted)"))
+      disk.sync(file, Disk::Range(offset + std::max(from, begin) - begin,
+                                  offset + std::min(to, end) - begin));
+    else if (file.starts_with(thread.node.working_directory))  // it may have another name
+      disk.sync_all();
+  }
+}
+
+/// Records the effect of the thread's system call, which has returned, on its node's disk.
+void update_disk(const TracedThread& thread, bool changes_file) {
+  thread.node.use_disk([&](Disk& disk) {
+    const std::uint64_t call = thread.call();
+    if (changes_file) record_change(thread, disk);
+    if (call == SYS_fsync || call == SYS_fdatasync) {
+      const std::string file = fd_path(thread.tid, thread.arg(0));
+      disk.sync(file);
+      if (std::filesystem::is_directory(file)) thread.node.on_directory_synced();
+    } else if (call == SYS_sync || call == SYS_syncfs) {
+      disk.sync_all();
+      thread.node.on_directory_synced();
+    } else if (call == SYS_msync && thread.arg(2) & MS_SYNC) {
+      sync_mappings(thread, disk, thread.arg(0), thread.arg(1));
+    } else if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call)) {
+      disk.record_truncation();
+    }
+  });
+}
+
 }  // namespace
 
 void SyscallEmulator::begin_call(TracedThread& thread) {
   TracedNode& node = thread.node;
-  thread.enter_syscall();
   if (begin_file_call(thread)) return;
   const Time now = node.advance_clock();
   if (const auto result = emulate_query(thread, now)) return thread.complete_call(*result);
   if (contains(syncing_calls, thread.call()))
-    return thread.park(add_jitter(node, now + node.random.between(Time(0), max_sync_delay)));
+    return thread.park(add_jitter(node, now + node.random().between(Time(0), max_sync_delay)));
 
   switch (thread.call()) {
     case SYS_sched_yield:
     case clock_call:
       thread.pacing.count_as_spin();
       return thread.complete_call(0);
-    case SYS_exit_group:  // see Tracer::run_to_exit()
-      return;
     case SYS_getpid:                     // Ruby makes no other call while it busy-waits for a mutex
       thread.pacing.count_as_spin(250);  // others call it as they work
       return thread.make_ready();
@@ -170,10 +231,10 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
           read_time(thread.tid, thread.arg(3), 1us);
       return thread.complete_call(0);
     case SYS_readv:
-      node.random_pipe.fill(node.random);
+      node.fill_random_pipe();
       break;
     case SYS_read:
-      if (thread.arg(0) > STDERR_FILENO) node.random_pipe.fill(node.random);
+      if (thread.arg(0) > STDERR_FILENO) node.fill_random_pipe();
       if (thread.arg(0) != STDIN_FILENO || node.has_other_input(thread.pid)) break;
       return node.has_read_all() ? thread.park(Time::max()) : thread.make_ready();
     case SYS_write:
@@ -198,13 +259,8 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
       const Time end = sleep_deadline(thread, now);
       return thread.park(thread.pacing.stretch_sleep(now, end, add_jitter(node, end)));
     }
-    case SYS_futex: {
-      const Time end = futex_deadline(thread, now);
-      if (thread.arg(1) & FUTEX_PRIVATE_FLAG && !inherits_priority(thread.arg(1) & FUTEX_CMD_MASK))
-        return emulate_futex(thread, now, end);
-      if (end <= now) return thread.complete_call(-ETIMEDOUT);
-      break;
-    }
+    case SYS_futex:
+      return begin_futex(thread, now);
     default:
       break;
   }
@@ -215,7 +271,7 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
 bool SyscallEmulator::begin_file_call(TracedThread& thread) {
   TracedNode& node = thread.node;
   const std::uint64_t call = thread.call();
-  const std::optional<std::uint64_t> changed = thread.changed_fd();
+  const std::optional<std::uint64_t> changed = changed_fd(thread);
   if (!changed && call != SYS_read) return false;
   const std::uint64_t fd = changed.value_or(thread.arg(0));
   const bool may_be_file = fd > STDERR_FILENO || (changed && node.has_disk());
@@ -225,7 +281,7 @@ bool SyscallEmulator::begin_file_call(TracedThread& thread) {
   const std::string file = is_file ? file_of(thread.tid, fd) : "";
   const bool is_inside = file.starts_with(node.working_directory);
   if (is_inside && changed && node.has_disk()) {
-    kernel_calls_[thread.tid].changes_file = true;
+    calls_[thread.tid].changes_file = true;
     thread.resume(Until::end_of_syscall);
     return true;
   }
@@ -251,7 +307,7 @@ bool SyscallEmulator::begin_file_call(TracedThread& thread) {
 /// Lets the kernel run the call. The kernel would measure a timeout in real time, so this removes
 /// it, and the tracer interrupts the call at its virtual deadline.
 void SyscallEmulator::pass_to_kernel(TracedThread& thread, Time now) {
-  KernelCall& call = kernel_calls_[thread.tid];
+  PendingCall& call = calls_[thread.tid];
   std::optional<CallTimeout> timeout = timeout_of(thread, now);
   const bool sends = contains(sending_calls, thread.call());
   if (!socket_timeouts_.empty() && (sends || contains(receiving_calls, thread.call()))) {
@@ -274,7 +330,7 @@ void SyscallEmulator::pass_to_kernel(TracedThread& thread, Time now) {
 }
 
 void SyscallEmulator::end_call(TracedThread& thread) {
-  KernelCall& call = kernel_calls_[thread.tid];
+  PendingCall& call = calls_[thread.tid];
   if (call.is_rewritten) {
     auto result = static_cast<std::int64_t>(get_registers(thread.tid).result());
     const bool interrupted =
@@ -285,7 +341,7 @@ void SyscallEmulator::end_call(TracedThread& thread) {
       if (thread.call() == SYS_select || thread.call() == SYS_pselect6) {
         const std::string empty_set((thread.arg(0) + 63) / 64 * 8, '\0');
         for (const std::uint64_t set : {thread.arg(1), thread.arg(2), thread.arg(3)})
-          if (set != 0) write_memory(thread.tid, set, empty_set.data(), empty_set.size());
+          if (set != 0) write_memory(thread.tid, set, empty_set);
       }
     } else if (interrupted) {
       result = restart_unless_handled;
@@ -295,7 +351,7 @@ void SyscallEmulator::end_call(TracedThread& thread) {
   }
   if (thread.call() == SYS_timerfd_create)  // the descriptor may be reused
     alarms_.erase({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
-  thread.node.update_disk(thread, call.changes_file);
+  update_disk(thread, call.changes_file);
   call = {.restart_deadline = call.restart_deadline};
   if (contains(signalling_calls, thread.call())) {
     thread.node.mark_killed_threads();
@@ -306,22 +362,16 @@ void SyscallEmulator::end_call(TracedThread& thread) {
 
 void SyscallEmulator::time_out(TracedThread& thread) {
   if (thread.state() == ThreadState::blocked) {
-    kernel_calls_[thread.tid].has_timed_out = true;
+    calls_[thread.tid].has_timed_out = true;
     return;
   }
-  thread.node.update_disk(thread, /*changes_file=*/false);  // a sync takes effect when it returns
-  remove_waiter(&thread);
+  update_disk(thread, /*changes_file=*/false);  // a sync takes effect when it returns
   thread.complete_call(thread.call() == SYS_futex ? -ETIMEDOUT : 0);
 }
 
 void SyscallEmulator::on_process_exit(TracedNode& node, pid_t pid) {
   std::erase_if(alarms_, [&](const auto& entry) { return entry.first.first == pid; });
   interrupt_parked(node);  // by SIGCHLD
-}
-
-void SyscallEmulator::abandon_wait(const TracedThread& thread) {
-  remove_waiter(&thread);
-  kernel_calls_.erase(thread.tid);
 }
 
 /// Ends the waits of parked threads that have received a signal.
@@ -341,14 +391,14 @@ void SyscallEmulator::interrupt_parked(TracedNode& node) {
     if (thread->call() == SYS_nanosleep) write_time(thread->tid, thread->arg(1), left);
     if (thread->call() == SYS_clock_nanosleep && !(thread->arg(1) & TIMER_ABSTIME))
       write_time(thread->tid, thread->arg(3), left);
-    remove_waiter(thread.get());
     thread->complete_call(-EINTR);
   }
 }
 
 /// Returns when a wait with this deadline really ends.
 Time SyscallEmulator::add_jitter(TracedNode& node, Time end) const {
-  return add_clamped(end, lateness_.draw(node.random) + node.random.between(Time(0), timer_slack));
+  return add_clamped(end,
+                     lateness_.draw(node.random()) + node.random().between(Time(0), timer_slack));
 }
 
 /// Performs timerfd_settime, setitimer or alarm, and returns the result.
@@ -363,13 +413,9 @@ std::int64_t SyscallEmulator::set_alarm(const TracedThread& thread, Time now) {
   const Time interval = is_alarm ? Time(0) : read_time(thread.tid, setting, unit);
 
   const AlarmId id = {thread.pid, is_file ? static_cast<int>(thread.arg(0)) : -1};
-  Time left{0};
-  Time old_interval{0};
-  if (const auto old = alarms_.extract(id)) {
-    left = std::max(old.mapped().deadline - now, Time(1));
-    old_interval = old.mapped().interval;
-  }
-  write_time(thread.tid, old_setting, old_interval, unit);
+  const auto old = alarms_.extract(id);
+  const Time left = old ? std::max(old.mapped().deadline - now, Time(1)) : Time(0);
+  write_time(thread.tid, old_setting, old ? old.mapped().interval : Time(0), unit);
   if (old_setting != 0) write_time(thread.tid, old_setting + 16, left, unit);
   Time deadline = add_clamped(now, first);
   if (is_file) {
@@ -396,8 +442,13 @@ void SyscallEmulator::fire_alarm(AlarmId id) {
 }
 
 /// Emulates futex(2) within one process, as the kernel would not report which threads it woke.
-void SyscallEmulator::emulate_futex(TracedThread& thread, Time now, Time end) {
+void SyscallEmulator::begin_futex(TracedThread& thread, Time now) {
   const auto operation = thread.arg(1) & FUTEX_CMD_MASK;
+  const Time end = futex_deadline(thread, now);
+  const bool inherits_priority =
+      operation == FUTEX_LOCK_PI || operation == FUTEX_LOCK_PI2 || operation == FUTEX_UNLOCK_PI;
+  if (inherits_priority || !(thread.arg(1) & FUTEX_PRIVATE_FLAG))
+    return end <= now ? thread.complete_call(-ETIMEDOUT) : pass_to_kernel(thread, now);
   const std::uint64_t address = thread.arg(0);
   const bool waits = operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET;
   const bool requeues = operation == FUTEX_REQUEUE || operation == FUTEX_CMP_REQUEUE;
@@ -413,30 +464,29 @@ void SyscallEmulator::emulate_futex(TracedThread& thread, Time now, Time end) {
   }
   if (waits) {
     if (end <= now) return thread.complete_call(-ETIMEDOUT);
-    futex_waiters_.push_back({&thread, address, bits});
+    calls_[thread.tid].futex_address = address;
+    calls_[thread.tid].futex_bits = bits;
     return thread.park(add_jitter(thread.node, end));
   }
+  std::map<std::uint64_t, TracedThread*> waiters;  // in order of arrival
+  for (const auto& other : thread.node.threads())
+    if (other->state() == ThreadState::parked && other->call() == SYS_futex)
+      waiters[other->arrival()] = other.get();
   const auto to_wake = std::int64_t{static_cast<int>(thread.arg(2))};
   const auto to_move = requeues ? static_cast<std::int64_t>(static_cast<int>(thread.arg(3))) : 0;
   std::int64_t count = 0;
-  for (FutexWaiter& waiter : futex_waiters_) {
-    if (waiter.thread->pid != thread.pid || waiter.address != address || !(waiter.bits & bits))
+  for (const auto& [arrival, waiter] : waiters) {
+    PendingCall& call = calls_[waiter->tid];
+    if (waiter->pid != thread.pid || call.futex_address != address || !(call.futex_bits & bits))
       continue;
     if (count >= to_wake + to_move) break;
-    if (count < to_wake) {
-      waiter.thread->complete_call(0);
-      waiter.thread = nullptr;
-    } else {
-      waiter.address = thread.arg(4);
-    }
+    if (count < to_wake)
+      waiter->complete_call(0);
+    else
+      call.futex_address = thread.arg(4);
     ++count;
   }
-  remove_waiter(nullptr);
   thread.complete_call(count);
 }
 
-void SyscallEmulator::remove_waiter(const TracedThread* thread) {
-  std::erase_if(futex_waiters_, [&](const FutexWaiter& waiter) { return waiter.thread == thread; });
-}
-
-}  // namespace eddy
+}  // namespace eddy::traced

@@ -2,19 +2,7 @@
 
 #include "tests/eddy/cluster/traced/traced_node.hpp"
 
-namespace eddy {
-
-inline const Syscalls signalling_calls = {SYS_kill,   SYS_rt_sigqueueinfo,
-                                          SYS_tkill,  SYS_rt_tgsigqueueinfo,
-                                          SYS_tgkill, SYS_pidfd_send_signal};
-// These wait for a socket, which may have a timeout.
-inline const Syscalls sending_calls = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_connect};
-inline const Syscalls receiving_calls = {SYS_read,    SYS_readv,  SYS_recvfrom,
-                                         SYS_recvmsg, SYS_accept, SYS_accept4};
-// These wait for files, and return 0 after their timeout.
-inline const Syscalls polling_calls = {SYS_poll,        SYS_ppoll,      SYS_select,
-                                       SYS_pselect6,    SYS_epoll_wait, SYS_epoll_pwait,
-                                       SYS_epoll_pwait2};
+namespace eddy::traced {
 
 /// Handles the system calls that involve time, waiting, randomness or files. It answers a call
 /// itself, parks the thread, or passes the call to the kernel without its timeout.
@@ -31,7 +19,7 @@ class SyscallEmulator {
   /// `lateness` is how late waits end.
   explicit SyscallEmulator(Latency lateness) : lateness_(lateness) {}
 
-  /// Call when the thread stops on entry to a call. Leaves it stopped if that is exit_group().
+  /// Call when the thread has entered a call other than exit_group().
   void begin_call(TracedThread& thread);
   /// Call when the thread stops at the end of a call that the kernel has run.
   void end_call(TracedThread& thread);
@@ -39,24 +27,21 @@ class SyscallEmulator {
   void time_out(TracedThread& thread);
   void on_process_exit(TracedNode& node, pid_t pid);
   /// Call when the thread will not return to its wait, because it has exited or handles a signal.
-  void abandon_wait(const TracedThread& thread);
+  void abandon_wait(const TracedThread& thread) { calls_.erase(thread.tid); }
 
   const std::map<AlarmId, Alarm>& alarms() const { return alarms_; }
   /// Sends the signal, or makes the timerfd readable.
   void fire_alarm(AlarmId id);
 
  private:
-  /// A call that the kernel runs.
-  struct KernelCall {
+  /// The state of a thread's call that has not returned yet.
+  struct PendingCall {
     bool changes_file = false;  ///< on the node's Disk
     bool is_rewritten = false;  ///< its timeout was removed
     bool has_timed_out = false;
     Time restart_deadline = Time::max();  ///< of a call that restarts after a signal
-  };
-  struct FutexWaiter {
-    TracedThread* thread;  ///< null once it has been woken
-    std::uint64_t address;
-    std::uint32_t bits;
+    std::uint64_t futex_address = 0;      ///< at which the thread is parked
+    std::uint32_t futex_bits = 0;
   };
 
   bool begin_file_call(TracedThread& thread);
@@ -64,15 +49,13 @@ class SyscallEmulator {
   void interrupt_parked(TracedNode& node);
   Time add_jitter(TracedNode& node, Time end) const;
   std::int64_t set_alarm(const TracedThread& thread, Time now);
-  void emulate_futex(TracedThread& thread, Time now, Time end);
-  void remove_waiter(const TracedThread* thread);
+  void begin_futex(TracedThread& thread, Time now);
 
   Latency lateness_;
   std::map<AlarmId, Alarm> alarms_;
-  std::vector<FutexWaiter> futex_waiters_;  ///< in order of arrival
-  std::map<pid_t, KernelCall> kernel_calls_;
+  std::map<pid_t, PendingCall> calls_;
   /// SO_RCVTIMEO and SO_SNDTIMEO of sockets, which are named as in /proc/PID/fd.
   std::map<std::pair<std::string, std::uint64_t>, Time> socket_timeouts_;
 };
 
-}  // namespace eddy
+}  // namespace eddy::traced

@@ -1,13 +1,8 @@
 #include "tests/eddy/cluster/traced/traced_node.hpp"
 
-#include <limits.h>
 #include <sched.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
 
-#include <sstream>
-
-namespace eddy {
+namespace eddy::traced {
 namespace {
 
 /// The virtual time that a thread takes between two stops, and to wake up.
@@ -28,79 +23,44 @@ std::string read_proc_file(int fd) {
   return {text, size > 0 ? static_cast<std::size_t>(size) : 0};
 }
 
-/// Called when a call returns that may have changed a file in the node's directory.
-void record_change(const TracedThread& thread, Disk& disk) {
-  const std::uint64_t call = thread.call();
-  const std::uint64_t fd = thread.changed_fd().value_or(0);
-  const std::string file = fd_path(thread.tid, fd);
-  if (call == SYS_ftruncate) return disk.record_truncation();
-  if (call == SYS_mmap) return disk.record_write(file);
-
-  const ProcFile info(thread.tid, "fdinfo/" + std::to_string(fd));
-  auto end = static_cast<off_t>(info.number("pos", 10));
-  std::uint64_t flags = info.number("flags", 8);
-  if (call == SYS_pwritev2 && thread.arg(5) & (RWF_DSYNC | RWF_SYNC)) flags |= O_DSYNC;
-  if (call == SYS_pwritev2 && thread.arg(5) & RWF_APPEND) flags |= O_APPEND;
-  const bool has_offset = call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2;
-  const auto count = static_cast<off_t>(get_registers(thread.tid).result());
-  if (const auto offset = static_cast<off_t>(thread.arg(3)); has_offset && offset >= 0)
-    end = offset + count;
-  if (flags & O_APPEND) end = static_cast<off_t>(std::filesystem::file_size(file));
-  std::optional<Disk::Range> range;
-  if (has_offset || call == SYS_write || call == SYS_writev) range = {end - count, end};
-  if (count < 0) return;
-  disk.record_write(file, range);
-  if (flags & O_DSYNC) disk.sync(file, range);
-}
-
-/// msync() with MS_SYNC: syncs the parts of files that have shared mappings at these addresses.
-void sync_mappings(const TracedThread& thread, Disk& disk, off_t address, off_t size) {
-  const off_t page_bytes = getpagesize();
-  const off_t address_end = address + (size + page_bytes - 1) / page_bytes * page_bytes;
-  std::ifstream maps(proc_path(thread.tid, "maps"));
-  for (std::string line; std::getline(maps, line);) {
-    off_t begin = 0, end = 0, offset = 0;
-    char dash = 0;
-    std::string permissions;
-    std::istringstream(line) >> std::hex >> begin >> dash >> end >> permissions >> offset;
-    if (!permissions.ends_with('s') || end <= address || begin >= address_end) continue;
-    const std::string file = line.substr(std::min(line.find('/'), line.size()));
-    if (!file.ends_with(" (deleted)"))
-      disk.sync(file, Disk::Range{offset + std::max(address, begin) - begin,
-                                  offset + std::min(address_end, end) - begin});
-    else if (file.starts_with(thread.node.working_directory))  // it may have another name
-      disk.sync_all();
-  }
-}
-
 }  // namespace
 
-RandomPipe::RandomPipe() {
-  mkfifo(path.c_str(), 0666);
-  fd = open(path.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC);
-  if (fd < 0) throw_errno("cannot create the pipe " + path.string());
-}
-
-void RandomPipe::fill(Random& random) const {
-  while (bytes_in(fd) < PIPE_BUF) {
-    std::uint64_t numbers[PIPE_BUF / 8];
-    for (std::uint64_t& number : numbers) number = random.next();
-    if (write(fd, numbers, sizeof numbers) < 0) return;
-  }
-}
-
-TracedNode::TracedNode(PollLoop& loop, const Strings& command, const std::string& id,
-                       const NodeLog::Options& log, OnMessage on_message, Random seed,
-                       bool power_fails)
+TracedNode::TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const Strings& command,
+                       const std::string& id, const NodeLog::Options& log, OnMessage on_message,
+                       Random seed, bool power_fails)
     : ProcessHost(loop, command, id, log, std::move(on_message)),
-      random(seed),
-      working_directory(directory() / "") {
+      tracer_(tracer),
+      random_(seed),
+      launcher_(index, working_directory, power_fails, random_) {
   if (power_fails) disk_ = std::make_unique<Disk>(directory());
+}
+
+TracedNode::~TracedNode() {
+  tracer_.kill(*this);  // even if it was interrupted while starting
+  kill();
+  tracer_.remove(*this);
+}
+
+pid_t TracedNode::start_process(const Strings& command, StandardStreams streams) {
+  exit_status_ = 0;
+  has_program_ = false;
+  if (has_in_first_bytes(command[0], 1 << 20, "_ZNSt13random_device"))  // an imported symbol
+    add_note(NoteKind::nondeterminism,
+             "uses std::random_device, which reads the hardware generator unless given "
+             "\"/dev/urandom\"");
+  launcher_.launch(command, streams, [this](pid_t pid) { tracer_.follow(*this, pid); });
+  return pid_;
+}
+
+int TracedNode::end_process(bool /*is_exiting*/) {
+  tracer_.kill(*this);
+  is_paused_ = false;
+  return exit_status_;
 }
 
 Strings TracedNode::lose_unsynced() {
   Strings changed;
-  use_disk([&](Disk& disk) { changed = disk.lose_unsynced(random); });
+  use_disk([&](Disk& disk) { changed = disk.lose_unsynced(random_); });
   return changed;
 }
 
@@ -116,10 +76,10 @@ std::string TracedNode::note() const {
   return ProcessHost::note();
 }
 
-TracedThread& TracedNode::add_thread(pid_t tid, pid_t pid, std::vector<TracedThread*>& running) {
-  launcher.on_new_thread(pid);
-  const Pacing pacing(launcher.clock_page(), prints_);
-  return *threads_.emplace_back(std::make_unique<TracedThread>(*this, tid, pid, pacing, running));
+TracedThread& TracedNode::add_thread(pid_t tid, pid_t pid) {
+  if (!has_program_) pid_ = pid;
+  const Pacing pacing(launcher_.clock_page(), prints_);
+  return *threads_.emplace_back(std::make_unique<TracedThread>(*this, tid, pid, pacing));
 }
 
 void TracedNode::remove_thread(const TracedThread& thread) {
@@ -134,7 +94,7 @@ void TracedNode::mark_killed_threads() {
 }
 
 Time TracedNode::advance_clock() {
-  ClockPage& page = launcher.clock_page();
+  ClockPage& page = launcher_.clock_page();
   page.monotonic_ns = std::max(Time(page.monotonic_ns), clock_.to_local(now())).count();
   return Time(page.monotonic_ns);
 }
@@ -153,7 +113,7 @@ void TracedNode::prepare_to_resume(const TracedThread& resuming, Until until) {
     wake_soon();
   } else if (!resuming.pacing.was_preempted()) {  // otherwise it is not in a call
     if (resuming.call() == SYS_write)
-      next_read_ = std::min(next_read_, now() + random.between(Time(0), max_wake_delay));
+      next_read_ = std::min(next_read_, now() + random_.between(Time(0), max_wake_delay));
     next_wake_ = std::min(next_wake_, now() + max_unnoticed_wake);
   }
   for (const auto& thread : threads_) thread->end_short_sleep();
@@ -165,7 +125,7 @@ void TracedNode::wake_soon() {
   for (const auto& thread : threads_)
     if (thread->state() == ThreadState::blocked && thread->stops_after_call())
       while (thread->is_executing()) sched_yield();
-  next_wake_ = std::min(next_wake_, now() + random.between(Time(0), max_wake_delay));
+  next_wake_ = std::min(next_wake_, now() + random_.between(Time(0), max_wake_delay));
 }
 
 void TracedNode::before_wake_check() {
@@ -175,26 +135,6 @@ void TracedNode::before_wake_check() {
            (thread->state() == ThreadState::blocked && thread->is_writing());
   };
   if (std::ranges::none_of(threads_, is_busy)) prints_ = 0;
-}
-
-void TracedNode::update_disk(const TracedThread& thread, bool changes_file) {
-  const std::uint64_t call = thread.call();
-  const std::uint64_t target = thread.arg(0);  // a descriptor or an address
-  use_disk([&](Disk& disk) {
-    if (changes_file) record_change(thread, disk);
-    if (call == SYS_fsync || call == SYS_fdatasync) {
-      disk.sync(fd_path(thread.tid, target));
-      if (std::filesystem::is_directory(fd_path(thread.tid, target))) has_synced_directory_ = true;
-    } else if (call == SYS_sync || call == SYS_syncfs) {
-      disk.sync_all();
-      has_synced_directory_ = true;
-    }
-    if (call == SYS_msync && thread.arg(2) & MS_SYNC &&
-        target % getpagesize() == 0)  // otherwise EINVAL
-      sync_mappings(thread, disk, static_cast<off_t>(target), static_cast<off_t>(thread.arg(1)));
-    if (call == SYS_open || call == SYS_openat || contains(truncating_calls, call))
-      disk.record_truncation();
-  });
 }
 
 void TracedNode::use_disk(const std::function<void(Disk&)>& use) {
@@ -218,9 +158,8 @@ void TracedNode::write_input() {
       return thread->make_ready();
 }
 
-TracedThread::TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid, Pacing its_pacing,
-                           std::vector<TracedThread*>& running)
-    : node(its_node), tid(its_tid), pid(its_pid), pacing(its_pacing), running_(running) {
+TracedThread::TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid, Pacing its_pacing)
+    : node(its_node), tid(its_tid), pid(its_pid), pacing(its_pacing) {
   // Open these right away: descriptor numbers decide which node's output is read first.
   const std::string directory = proc_path(pid, "task/" + std::to_string(tid));
   stat_fd_ = open((directory + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
@@ -228,15 +167,8 @@ TracedThread::TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid, P
 }
 
 TracedThread::~TracedThread() {
-  std::erase(running_, this);
   close(stat_fd_);
   close(syscall_fd_);
-}
-
-void TracedThread::set_state(ThreadState state) {
-  std::erase(running_, this);
-  if (state == ThreadState::running) running_.push_back(this);
-  state_ = state;
 }
 
 bool TracedThread::is_executing() const {
@@ -251,23 +183,22 @@ char TracedThread::state_letter() const {
 }
 
 bool TracedThread::is_asleep() const {
-  if (is_executing())
-    return false;  // it has state S while the kernel decides whether it must sleep
+  if (is_executing()) return false;  // it has state S while the kernel decides whether it sleeps
   const char letter = state_letter();
   return letter == 'S' || letter == 'Z' || (letter == 'D' && until_ == Until::end_of_vfork);
 }
 
 void TracedThread::make_ready(Time delay) {
   set_state(ThreadState::ready);
-  deadline_ = node.advance_clock() + delay + node.random.between(Time(0), max_step_delay) +
+  deadline_ = node.advance_clock() + delay + node.random().between(Time(0), max_step_delay) +
               pacing.on_ready();
-  if (call_ == SYS_write && node.random.below(writes_per_preemption) == 0)
-    deadline_ += node.random.between(Time(0), max_preemption);
+  if (call_ == SYS_write && node.random().below(writes_per_preemption) == 0)
+    deadline_ += node.random().between(Time(0), max_preemption);
   if (!is_writing() || pacing.print_delay() == Time(0)) return;
   deadline_ += pacing.print_delay();
   node.add_note(
       NoteKind::slowed_down,
-      "printed continuously, so eddy slowed it down; leave out --simulate for full speed");
+      "printed continuously, so eddy slowed it down; run without --simulate for full speed");
 }
 
 void TracedThread::resume(Until until) {
@@ -277,41 +208,4 @@ void TracedThread::resume(Until until) {
   keep_running(until);
 }
 
-void TracedThread::keep_running(Until until) {
-  until_ = until;
-  ptrace(stops_after_call() ? PTRACE_SYSCALL : PTRACE_CONT, tid, 0, signal_);
-  signal_ = 0;
-}
-
-void TracedThread::enter_syscall() {
-  pacing.on_call(/*follows_sleep=*/call_ == SYS_nanosleep);
-  registers_ = get_registers(tid);
-  call_ = registers_.call();
-}
-
-std::optional<std::uint64_t> TracedThread::changed_fd() const {
-  if (call_ == SYS_mmap) return arg(4);
-  if (call_ == SYS_splice || call_ == SYS_copy_file_range) return arg(2);
-  if (is_writing() || contains(file_changing_calls, call_)) return arg(0);
-  return std::nullopt;
-}
-
-void TracedThread::replace_timeout(int index, std::uint64_t infinite, Time deadline) {
-  deadline_ = deadline;
-  Registers changed = registers_;
-  changed[index] = infinite;
-  set_registers(tid, changed);
-}
-
-void TracedThread::complete_call(std::int64_t result) {
-  registers_.skip_call(tid);
-  set_result(result);
-  make_ready();
-}
-
-void TracedThread::end_short_sleep() {
-  const Time original = pacing.end_stretch();
-  if (original != Time::max()) deadline_ = std::max(original, node.advance_clock());
-}
-
-}  // namespace eddy
+}  // namespace eddy::traced

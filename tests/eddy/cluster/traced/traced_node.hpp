@@ -2,72 +2,17 @@
 
 // The threads of a traced node, and the virtual times at which they run.
 
-#include <sys/shm.h>
-
 #include <set>
 
 #include "tests/eddy/cluster/process_host.hpp"
 #include "tests/eddy/cluster/traced/disk.hpp"
 #include "tests/eddy/cluster/traced/inspect.hpp"
-#include "tests/eddy/cluster/traced/pacing.hpp"
+#include "tests/eddy/cluster/traced/launcher.hpp"
 
-namespace eddy {
+namespace eddy::traced {
 
 class TracedNode;
 class TracedThread;
-
-/// The virtual time at which a trial begins. Some programs treat time 0 as unset.
-constexpr Time boot_time = 1000s;
-
-// With write(), writev() and shared mappings, these are all the ways to change an open file.
-inline const Syscalls file_changing_calls = {SYS_pwrite64,  SYS_pwritev,        SYS_pwritev2,
-                                             SYS_ftruncate, SYS_fallocate,      SYS_sendfile,
-                                             SYS_splice,    SYS_copy_file_range};
-inline const Syscalls truncating_calls = {SYS_truncate, SYS_creat, SYS_openat2};
-// Written data is durable when these calls return.
-inline const Syscalls syncing_calls = {SYS_fsync, SYS_fdatasync, SYS_msync, SYS_sync, SYS_syncfs};
-
-/// A named pipe that replaces a node's /dev/random and /dev/urandom.
-struct RandomPipe {
-  RandomPipe();
-  ~RandomPipe() { close(fd); }
-
-  /// Call before a process reads random numbers.
-  void fill(Random& random) const;
-
-  TemporaryDirectory directory;
-  std::filesystem::path path = directory.path() / "random";
-  int fd;
-};
-
-/// Starts a node's process, and patches it to see virtual time and the same memory in each run.
-class Launcher {
- public:
-  Launcher();
-  ~Launcher() { shmdt(page_); }
-
-  /// Forks the process of the node with this index, and returns its id. Once the caller traces the
-  /// child, it must write a byte to `attached`. The child then runs `command`.
-  pid_t fork_process(TracedNode& node, int index, const Strings& command, StandardStreams streams,
-                     Pipe attached);
-  /// Call when a thread has stopped in execve(), before the new program runs.
-  void on_exec(pid_t tid, Random& random);
-  void on_new_thread(pid_t process) { pid_ = has_program_ ? pid_ : process; }
-  void on_exit(pid_t tid, int status) { exit_status_ = tid == pid_ ? status : exit_status_; }
-
-  /// False while the node's process still runs eddy's code.
-  bool has_program() const { return has_program_; }
-  pid_t pid() const { return pid_; }
-  int exit_status() const { return exit_status_; }
-  ClockPage& clock_page() const { return *page_; }
-
- private:
-  int page_id_;  ///< shared memory id of `page_`
-  ClockPage* page_;
-  pid_t pid_ = -1;  ///< the process that runs the program, or will
-  int exit_status_ = 0;
-  bool has_program_ = false;
-};
 
 /// In order of priority. A node keeps the latest note of each kind.
 enum class NoteKind { outside_file, nondeterminism, slowed_down };
@@ -75,21 +20,30 @@ enum class NoteKind { outside_file, nondeterminism, slowed_down };
 /// Where a thread stops: at the next call that the tracer handles, or when its current one returns.
 enum class Until { next_stop, end_of_syscall, end_of_vfork };
 
-/// A node's processes, with the clock, random numbers and files that they share. The tracer
-/// (tracer.cpp) decides when they run.
-class TracedNode : public ProcessHost {
+/// The part of the tracer (tracer.cpp) that a node uses.
+class NodeTracer {
  public:
-  TracedNode(PollLoop& loop, const Strings& command, const std::string& id,
-             const NodeLog::Options& log, OnMessage on_message, Random seed, bool power_fails);
+  virtual ~NodeTracer() = default;
+  /// Handles the stops of the node's new process until it waits.
+  virtual void follow(TracedNode& node, pid_t pid) = 0;
+  /// Kills the node's processes, and waits until they have exited.
+  virtual void kill(TracedNode& node) = 0;
+  virtual void remove(TracedNode& node) = 0;
+};
 
-  void kill() override {
-    ProcessHost::kill();
-    is_paused_ = false;
-  }
+/// A node's processes, with the clock, random numbers and files that they share. The tracer decides
+/// when they run.
+class TracedNode final : public ProcessHost {
+ public:
+  TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const Strings& command,
+             const std::string& id, const NodeLog::Options& log, OnMessage on_message, Random seed,
+             bool power_fails);
+  ~TracedNode() override;
+
   void pause() override { is_paused_ = true; }
   void resume() override { is_paused_ = false; }
   void set_clock_rate(double rate) override { clock_.set_rate(rate, now()); }
-  void reseed(Random seed) override { random = seed; }
+  void reseed(Random seed) override { random_ = seed; }
   Strings lose_unsynced() override;
   void deliver(const Message& message) override {
     ProcessHost::deliver(message);
@@ -97,16 +51,25 @@ class TracedNode : public ProcessHost {
   }
   std::string note() const override;
   void add_note(NoteKind kind, const std::string& text) { notes_[kind] = text; }
+  Random& random() { return random_; }
+  void fill_random_pipe() { launcher_.fill_random_pipe(); }
 
+  /// False while the node's process still runs eddy's code.
+  bool has_program() const { return has_program_; }
+  void on_exec(pid_t tid) {
+    has_program_ = true;
+    launcher_.patch_program(tid);
+  }
+  void on_exit(pid_t tid, int status) { exit_status_ = tid == pid_ ? status : exit_status_; }
   /// Call when the standard input of a process may no longer be eddy's pipe.
   void on_input_replaced(pid_t process) {
-    if (launcher.has_program()) other_inputs_.insert(process);
+    if (has_program_) other_inputs_.insert(process);
   }
   bool has_other_input(pid_t process) const { return other_inputs_.contains(process); }
 
   /// In the order of their creation.
   const std::vector<std::unique_ptr<TracedThread>>& threads() const { return threads_; }
-  TracedThread& add_thread(pid_t tid, pid_t pid, std::vector<TracedThread*>& running);
+  TracedThread& add_thread(pid_t tid, pid_t pid);
   void remove_thread(const TracedThread& thread);
   /// Marks stopped threads that were killed with their process as running, to collect their exits.
   void mark_killed_threads();
@@ -116,7 +79,7 @@ class TracedNode : public ProcessHost {
   /// Returns how far the clock `id` is ahead of the monotonic clock.
   Time clock_offset(std::uint64_t id) const {
     const bool is_wall = id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_TAI;
-    return Time(is_wall ? launcher.clock_page().wall_offset_ns : 0);
+    return Time(is_wall ? launcher_.clock_page().wall_offset_ns : 0);
   }
   /// Converts a deadline on the node's clock to the loop's time. It is never due during a pause.
   Time due_time(Time local) const { return is_paused_ ? Time::max() : clock_.to_global(local); }
@@ -133,17 +96,15 @@ class TracedNode : public ProcessHost {
   void on_output_checked() { next_read_ = Time::max(); }
 
   bool has_disk() const { return disk_ != nullptr; }
-  /// Records the effect of the thread's system call, which has returned, on the disk.
-  void update_disk(const TracedThread& thread, bool changes_file);
-
-  Random random;
-  const RandomPipe random_pipe;
-  const std::string working_directory;  ///< with a trailing slash
-  Launcher launcher;
-
- private:
   /// Calls `use` if the node has a disk, and turns its errors into a NodeFailure.
   void use_disk(const std::function<void(Disk&)>& use);
+  void on_directory_synced() { has_synced_directory_ = true; }
+
+  const std::string working_directory = directory() / "";  ///< with a trailing slash
+
+ private:
+  pid_t start_process(const Strings& command, StandardStreams streams) override;
+  int end_process(bool is_exiting) override;
 
   // Each of these may unblock a thread that waits for the pipe.
   void write_input() override;
@@ -156,11 +117,17 @@ class TracedNode : public ProcessHost {
     ProcessHost::read_log();
   }
 
+  NodeTracer& tracer_;
+  Random random_;
+  Launcher launcher_;
   SkewedClock clock_;
   std::unique_ptr<Disk> disk_;  ///< null unless its power may fail
   bool has_synced_directory_ = false;
   std::map<NoteKind, std::string> notes_;
 
+  pid_t pid_ = -1;  ///< the process that runs the program, or will
+  int exit_status_ = 0;
+  bool has_program_ = false;
   std::set<pid_t> other_inputs_;
   std::vector<std::unique_ptr<TracedThread>> threads_;
 
@@ -180,13 +147,16 @@ enum class ThreadState {
 /// A thread under ptrace(2). Its times are on the node's monotonic clock.
 class TracedThread {
  public:
-  /// The thread is in `running` exactly while its state is `running`.
-  TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid, Pacing its_pacing,
-               std::vector<TracedThread*>& running);
+  TracedThread(TracedNode& its_node, pid_t its_tid, pid_t its_pid, Pacing its_pacing);
   ~TracedThread();
 
   ThreadState state() const { return state_; }
-  void set_state(ThreadState state);
+  void set_state(ThreadState state) {
+    state_ = state;
+    arrival_ = ++last_arrival;
+  }
+  /// Orders the threads by when they entered their current states.
+  std::uint64_t arrival() const { return arrival_; }
   bool stops_after_call() const { return until_ != Until::next_stop; }
   bool is_executing() const;
   /// Whether it sleeps in the kernel, or has exited and waits for the rest of its process.
@@ -197,7 +167,10 @@ class TracedThread {
   Time deadline() const { return deadline_; }
   void clear_deadline() { deadline_ = Time::max(); }
   /// Restores the deadline of a sleep that Pacing has stretched.
-  void end_short_sleep();
+  void end_short_sleep() {
+    const Time original = pacing.end_stretch();
+    if (original != Time::max()) deadline_ = std::max(original, node.advance_clock());
+  }
   /// Schedules a stopped thread to resume after `delay` and the random duration of a step.
   void make_ready(Time delay = Time(0));
   void park(Time deadline) {
@@ -208,26 +181,41 @@ class TracedThread {
   void resume(Until until);
   /// Continues after a stop that takes no virtual time.
   void keep_running() { keep_running(until_); }
-  void keep_running(Until until);
+  void keep_running(Until until) {
+    until_ = until;
+    ptrace(stops_after_call() ? PTRACE_SYSCALL : PTRACE_CONT, tid, 0, signal_);
+    signal_ = 0;
+  }
   void deliver_on_resume(int signal) { signal_ = signal; }
 
   /// Call when it has stopped on entry to a system call.
-  void enter_syscall();
+  void enter_syscall() {
+    pacing.on_call(/*follows_sleep=*/call_ == SYS_nanosleep);
+    registers_ = get_registers(tid);
+    call_ = registers_.call();
+  }
   /// Its most recent system call, and the arguments of that call.
   std::uint64_t call() const { return call_; }
   std::uint64_t arg(int index) const { return Registers(registers_)[index]; }
   bool is_writing() const { return call_ == SYS_write || call_ == SYS_writev; }
-  /// Returns the descriptor of the file that the call may change, if any.
-  std::optional<std::uint64_t> changed_fd() const;
   /// Makes the kernel see `infinite` in this argument. The thread times out at `deadline` instead.
-  void replace_timeout(int index, std::uint64_t infinite, Time deadline);
+  void replace_timeout(int index, std::uint64_t infinite, Time deadline) {
+    deadline_ = deadline;
+    Registers changed = registers_;
+    changed[index] = infinite;
+    set_registers(tid, changed);
+  }
   /// Sets the call's result, and restores its arguments.
   void set_result(std::int64_t result) {
     registers_.result() = static_cast<std::uint64_t>(result);
     set_registers(tid, registers_);
   }
   /// Completes the call with this result, bypassing the kernel, and makes the thread ready.
-  void complete_call(std::int64_t result);
+  void complete_call(std::int64_t result) {
+    registers_.skip_call(tid);
+    set_result(result);
+    make_ready();
+  }
 
   TracedNode& node;
   const pid_t tid;
@@ -237,15 +225,16 @@ class TracedThread {
  private:
   char state_letter() const;
 
-  std::vector<TracedThread*>& running_;
+  static inline std::uint64_t last_arrival = 0;
   int stat_fd_;     ///< /proc/TID/stat
   int syscall_fd_;  ///< /proc/TID/syscall
   ThreadState state_ = ThreadState::ready;
+  Time deadline_ = Time::max();
+  std::uint64_t arrival_ = 0;
   Until until_ = Until::next_stop;
   int signal_ = 0;
   std::uint64_t call_ = 0;
   Registers registers_ = {};  ///< on entry to that call
-  Time deadline_ = Time::max();
 };
 
-}  // namespace eddy
+}  // namespace eddy::traced

@@ -17,7 +17,7 @@
 #include "tests/eddy/cluster/traced/syscalls.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
-namespace eddy {
+namespace eddy::traced {
 namespace {
 
 /// How often the tracer checks a thread that does not stop. Checks start sooner for a thread that
@@ -31,7 +31,7 @@ constexpr int max_loop_steps = 3000;
 /// The longest pause of a thread that busy-waits.
 constexpr Time max_backoff = 50ms;
 
-/// Interrupts the tracer's waits with SIGALRM: after this time, and then at regular intervals.
+/// Interrupts the tracer's waits with SIGALRM after this time, and then regularly. 0 means never.
 void check_after(Time first) {
   const itimerval timer = {{0, check_interval / 1us}, {0, first / 1us}};
   setitimer(ITIMER_REAL, &timer, nullptr);
@@ -63,10 +63,7 @@ class SpinDetector {
     check_after(check_interval);
   }
 
-  ~SpinDetector() {
-    const itimerval off = {};
-    setitimer(ITIMER_REAL, &off, nullptr);
-  }
+  ~SpinDetector() { check_after(Time(0)); }
 
   void on_start(const TracedNode& node) { time_slices_[&node] = 1s; }
   void remove(const TracedThread& thread) { usage_.erase(thread.tid); }
@@ -114,7 +111,7 @@ class SpinDetector {
         node.threads(), [&](const auto& t) { return usage_[t->tid].cpu > Time(0); });
     if (all_compute && usage.cpu > max_cpu)
       node.fail(fmt::format("appears to be in an infinite loop: it used {} s of CPU time without a "
-                            "blocking system call (if it needs more, leave out --simulate)",
+                            "blocking system call (if it needs more, run without --simulate)",
                             max_cpu / 1s),
                 "", FailureKind::endless_computation);
     if (node.threads().size() == 1) return {};
@@ -179,7 +176,7 @@ pid_t tid_of_event(pid_t tid) {
 
 /// Runs timers, threads and alarms in the order of their virtual times, and handles the threads'
 /// stops: system calls, signals, new threads and programs, and exits.
-class Tracer : public TracedLoop {
+class Tracer : public TracedLoop, public NodeTracer {
  public:
   Tracer(std::uint64_t seed, Latency lateness, bool power_fails)
       : random_(seed), power_fails_(power_fails), syscalls_(lateness) {
@@ -195,37 +192,29 @@ class Tracer : public TracedLoop {
   Time now() const override { return now_; }
   std::unique_ptr<NodeHost> make_host(Strings command, const std::string& id,
                                       const NodeLog::Options& log,
-                                      NodeHost::OnMessage on_message) override;
-
-  /// Starts and traces the node's process, and returns its id.
-  pid_t start(TracedNode& node, const Strings& command, StandardStreams streams) {
-    const Pipe attached = make_pipe();
-    const auto index = static_cast<int>(std::ranges::find(nodes_, &node) - nodes_.begin());
-    const pid_t pid = node.launcher.fork_process(node, index, command, streams, attached);
-    spin_detector_.on_start(node);
-    close(attached.read_end);
-    constexpr long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
-                             PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD |
-                             PTRACE_O_EXITKILL;
-    if (ptrace(PTRACE_SEIZE, pid, 0, options) != 0) throw_errno("ptrace");
-    add_thread(node, pid, pid);
-    if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
-    wait_until_all_stopped();  // otherwise nodes that start together would race
-    close(attached.write_end);
-    return node.launcher.pid();
+                                      NodeHost::OnMessage on_message) override {
+    auto node =
+        std::make_unique<TracedNode>(*this, *this, static_cast<int>(nodes_.size()), command, id,
+                                     log, std::move(on_message), random_.split(), power_fails_);
+    nodes_.push_back(node.get());
+    return node;
   }
 
-  /// Kills the node's processes, and waits until they have exited.
-  void kill(TracedNode& node) {
+  void follow(TracedNode& node, pid_t pid) override {
+    spin_detector_.on_start(node);
+    add_thread(node, pid, pid);
+    wait_until_all_stopped();  // otherwise nodes that start together would race
+  }
+
+  void kill(TracedNode& node) override {
     is_killing_ = true;
     for (const auto& thread : node.threads()) ::kill(thread->pid, SIGKILL);
     for (const auto& thread : node.threads()) thread->set_state(ThreadState::running);
-    while (!node.threads().empty())
-      if (!handle_next_stop(0) && errno != EINTR) throw_errno("waitpid");
+    while (!node.threads().empty()) handle_next_stop(0);
     is_killing_ = false;
   }
 
-  void remove(TracedNode& node) { std::erase(nodes_, &node); }
+  void remove(TracedNode& node) override { std::erase(nodes_, &node); }
 
  private:
   /// The next event: `thread` resumes, or `alarm` fires. If neither is set, the tracer checks the
@@ -295,16 +284,26 @@ class Tracer : public TracedLoop {
     }
   }
 
+  /// Returns the thread that has been running the longest, or null.
+  TracedThread* first_running() const {
+    TracedThread* first = nullptr;
+    for (const TracedNode* const node : nodes_)
+      for (const auto& thread : node->threads())
+        if (thread->state() == ThreadState::running &&
+            (!first || thread->arrival() < first->arrival()))
+          first = thread.get();
+    return first;
+  }
+
   /// Handles stops until no thread is running.
   void wait_until_all_stopped() {
-    while (!running_.empty()) {
-      TracedThread& thread = *running_.front();
+    while (TracedThread* const first = first_running()) {
+      TracedThread& thread = *first;
       if (thread.stops_after_call())
         sched_yield();
       else
         spin_detector_.schedule_check(thread);
       if (handle_next_stop(thread.stops_after_call() ? WNOHANG : 0)) continue;
-      if (!thread.stops_after_call() && errno != EINTR) throw_errno("waitpid");
       if (is_interrupted() && !is_killing_) throw Interrupted();
       if (thread.is_asleep()) {
         if (!handle_next_stop(WNOHANG)) thread.set_state(ThreadState::blocked);  // unless it exited
@@ -328,6 +327,7 @@ class Tracer : public TracedLoop {
   bool handle_next_stop(int options) {
     int status = 0;
     const pid_t tid = waitpid(-1, &status, __WALL | options);
+    if (tid < 0 && options != WNOHANG && errno != EINTR) throw_errno("waitpid");
     if (tid <= 0) return false;
     if (status >> 16 == PTRACE_EVENT_EXEC) follow_exec(tid);
     TracedThread* const thread = threads_.contains(tid) ? threads_[tid] : nullptr;
@@ -351,11 +351,10 @@ class Tracer : public TracedLoop {
 
     switch (event) {
       case PTRACE_EVENT_SECCOMP:
-        syscalls_.begin_call(thread);
-        if (thread.call() == SYS_exit_group) run_to_exit(thread);
-        return;
+        thread.enter_syscall();
+        return thread.call() == SYS_exit_group ? run_to_exit(thread) : syscalls_.begin_call(thread);
       case PTRACE_EVENT_EXEC:
-        thread.node.launcher.on_exec(thread.tid, thread.node.random);
+        thread.node.on_exec(thread.tid);
         return thread.make_ready();
       case PTRACE_EVENT_CLONE:
       case PTRACE_EVENT_FORK:
@@ -374,7 +373,7 @@ class Tracer : public TracedLoop {
     TracedNode& node = thread.node;
     const pid_t child = tid_of_event(thread.tid);
     new_threads_.insert(child);
-    if (!node.launcher.has_program()) {  // the namespace's first process has started the node
+    if (!node.has_program()) {  // the namespace's first process has started the node
       ptrace(PTRACE_DETACH, thread.tid, 0, 0);
       remove_thread(thread);
       return add_thread(node, child, child);
@@ -404,7 +403,7 @@ class Tracer : public TracedLoop {
     const pid_t tid = thread.tid;
     const bool is_process = tid == thread.pid;
     remove_thread(thread);
-    node.launcher.on_exit(tid, status);
+    node.on_exit(tid, status);
     node.wake_soon();
     node.mark_killed_threads();
     if (is_process) syscalls_.on_process_exit(node, tid);
@@ -426,11 +425,11 @@ class Tracer : public TracedLoop {
     const pid_t pid = thread.pid;
     thread.keep_running(Until::next_stop);
     while (threads_.contains(pid))  // the first thread's exit is reported last
-      if (!handle_next_stop(0) && errno != EINTR) throw_errno("waitpid");
+      handle_next_stop(0);
   }
 
   void add_thread(TracedNode& node, pid_t tid, pid_t pid) {
-    threads_[tid] = &node.add_thread(tid, pid, running_);
+    threads_[tid] = &node.add_thread(tid, pid);
     mark_running(*threads_[tid]);
   }
 
@@ -448,7 +447,6 @@ class Tracer : public TracedLoop {
   bool power_fails_;
   Time now_ = boot_time;
   std::vector<TracedNode*> nodes_;
-  std::vector<TracedThread*> running_;  ///< in the order in which they resumed
   SyscallEmulator syscalls_;
   SpinDetector spin_detector_;
   std::map<pid_t, TracedThread*> threads_;
@@ -459,45 +457,10 @@ class Tracer : public TracedLoop {
   bool is_killing_ = false;  ///< kill() is running; ignore interrupts
 };
 
-/// Lets the tracer start and kill a node's processes.
-class TracedHost final : public TracedNode {
- public:
-  TracedHost(Tracer& tracer, const Strings& command, const std::string& id,
-             const NodeLog::Options& log, OnMessage on_message, Random seed, bool power_fails)
-      : TracedNode(tracer, command, id, log, std::move(on_message), seed, power_fails),
-        tracer_(tracer) {}
-  ~TracedHost() override {
-    tracer_.kill(*this);  // even if it was interrupted while starting
-    kill();
-    tracer_.remove(*this);
-  }
-
- private:
-  pid_t start_process(const Strings& command, StandardStreams streams) override {
-    return tracer_.start(*this, command, streams);
-  }
-  int end_process(bool /*is_exiting*/) override {
-    tracer_.kill(*this);
-    return launcher.exit_status();
-  }
-
-  Tracer& tracer_;
-};
-
-std::unique_ptr<NodeHost> Tracer::make_host(Strings command, const std::string& id,
-                                            const NodeLog::Options& log,
-                                            NodeHost::OnMessage on_message) {
-  auto host = std::make_unique<TracedHost>(*this, command, id, log, std::move(on_message),
-                                           random_.split(), power_fails_);
-  nodes_.push_back(host.get());
-  return host;
-}
-
 }  // namespace
+}  // namespace eddy::traced
 
-std::unique_ptr<TracedLoop> make_traced_loop(std::uint64_t seed, Latency lateness,
-                                             bool power_fails) {
-  return std::make_unique<Tracer>(seed, lateness, power_fails);
+std::unique_ptr<eddy::TracedLoop> eddy::make_traced_loop(std::uint64_t seed, Latency lateness,
+                                                         bool power_fails) {
+  return std::make_unique<traced::Tracer>(seed, lateness, power_fails);
 }
-
-}  // namespace eddy

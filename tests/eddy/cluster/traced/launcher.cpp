@@ -1,31 +1,25 @@
-// Launcher, and the checks of whether this system lets it work.
+#include "tests/eddy/cluster/traced/launcher.hpp"
 
-#include <linux/filter.h>
+#include <limits.h>
 #include <linux/sched.h>
-#include <linux/seccomp.h>
 #include <sys/auxv.h>
-#include <sys/ioctl.h>
-#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/personality.h>
-#include <sys/prctl.h>
-#include <sys/socket.h>
+#include <sys/shm.h>
 #include <sys/stat.h>
 
-#include <cstdio>
 #include <cstdlib>
 #include <cstring>
-#include <sstream>
 #include <thread>
 
-#include "tests/eddy/cluster/traced/syscalls.hpp"
+#include "tests/eddy/cluster/traced/syscall_filter.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 // The code of the clock (read_clock), from the linker.
 extern "C" const char __start_eddy_clock[];  // NOLINT
 extern "C" const char __stop_eddy_clock[];   // NOLINT
 
-namespace eddy {
+namespace eddy::traced {
 namespace {
 
 constexpr std::size_t code_offset = 64;
@@ -106,12 +100,6 @@ void replace_clock(pid_t tid, std::uint64_t vdso, int page_id) {
   attach_clock_page(tid, vdso + offset_in_vdso("gettimeofday") + call_offset, page_id);
 }
 
-bool has_in_first_bytes(const std::string& file, std::size_t count, std::string_view text) {
-  std::string bytes(count, '\0');
-  std::ifstream(file, std::ios::binary).read(bytes.data(), std::ssize(bytes));
-  return bytes.find(text) != std::string::npos;
-}
-
 /// The note with a Go program's build id is on its first page.
 bool is_go_program(const std::string& file) {
   return has_in_first_bytes(file, 4096, {"\4\0\0\0Go\0\0", 8});
@@ -120,19 +108,14 @@ bool is_go_program(const std::string& file) {
 /// Makes cputicks() return 0, because Go before 1.22 takes random numbers from the cycle counter.
 void stop_cycle_counter(pid_t tid) {
   if (cycle_counters.empty() || !is_go_program(proc_path(tid, "exe"))) return;
-  std::ifstream memory(proc_path(tid, "mem"), std::ios::binary);
   std::ifstream maps(proc_path(tid, "maps"));
-  for (std::string line; std::getline(maps, line);) {
-    std::uint64_t begin = 0, end = 0;
-    char dash = 0;
-    std::string permissions;
-    std::istringstream(line) >> std::hex >> begin >> dash >> end >> permissions;
-    if (permissions.find('x') == std::string::npos) continue;
-    std::string code(end - begin, '\0');
-    memory.seekg(static_cast<std::streamoff>(begin)).read(code.data(), std::ssize(code));
+  for (Mapping mapping; maps >> mapping;) {
+    if (!contains(mapping.permissions, "x")) continue;
+    std::string code(mapping.end - mapping.begin, '\0');
+    read_memory(tid, mapping.begin, code.data(), code.size());
     for (const auto& [counter, zero] : cycle_counters)
       if (const std::size_t at = code.find(counter); at != std::string::npos)
-        patch(tid, begin + at, zero);
+        patch(tid, mapping.begin + at, zero);
     return;
   }
 }
@@ -158,14 +141,14 @@ pid_t fork_into_namespaces() {
 
 /// Gives this process and its children private versions of the files that differ from run to run:
 /// /proc and the random devices. Returns false if the system does not permit that.
-bool mount_private_files(const RandomPipe& random) {
+bool mount_private_files(const std::string& random_pipe) {
   if (mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) return false;
   // Without this file, Abseil (in V8) times the real cycle counter, for a varying duration.
   if (mount("tmpfs", "/sys/devices/system/cpu/cpu0", "tmpfs", 0, nullptr) == 0)
     std::ofstream("/sys/devices/system/cpu/cpu0/tsc_freq_khz") << "3000000\n";
   return mount("proc", "/proc", "proc", 0, nullptr) == 0 &&
-         mount(random.path.c_str(), "/dev/random", nullptr, MS_BIND, nullptr) == 0 &&
-         mount(random.path.c_str(), "/dev/urandom", nullptr, MS_BIND, nullptr) == 0;
+         mount(random_pipe.c_str(), "/dev/random", nullptr, MS_BIND, nullptr) == 0 &&
+         mount(random_pipe.c_str(), "/dev/urandom", nullptr, MS_BIND, nullptr) == 0;
 }
 
 /// Keeps only the variables that programs need to start, so that a seed gives the same run in any
@@ -205,155 +188,69 @@ pid_t fork_with_id(pid_t id) {
   return pid < 0 ? fork() : pid;
 }
 
-const Syscalls other_stopping_calls = {
-    // clocks, random numbers, and the number of processors
-    SYS_clock_gettime, SYS_gettimeofday, SYS_time, SYS_getrusage, SYS_getrandom,
-    SYS_sched_getaffinity,
-    // waits and timers
-    SYS_nanosleep, SYS_clock_nanosleep, SYS_futex, SYS_rt_sigtimedwait, SYS_sched_yield, SYS_getpid,
-    clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer, SYS_alarm,
-    SYS_timer_settime,
-    // may block, or wake another thread
-    SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group};
-
-/// Makes the calling thread, which must already be traced, stop at the system calls that
-/// SyscallEmulator handles. Some calls stop it only if `has_disk`.
-void install_syscall_filter(bool has_disk) {
-  std::vector<sock_filter> filter;
-  const auto add = [&](int code, std::size_t value, int if_true = 0, int if_false = 0) {
-    filter.push_back({static_cast<std::uint16_t>(code), static_cast<std::uint8_t>(if_true),
-                      static_cast<std::uint8_t>(if_false), static_cast<std::uint32_t>(value)});
-  };
-  const auto load = [&](std::size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, offset); };
-  const auto end = [&](std::uint32_t action) { add(BPF_RET | BPF_K, action); };
-  const auto end_if_call = [&](std::uint64_t number, std::uint32_t action) {
-    add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
-    end(action);
-  };
-  const auto end_if_argument = [&](long call, std::size_t index, int test, std::size_t value,
-                                   std::uint32_t action) {
-    add(BPF_JMP | BPF_JEQ | BPF_K, static_cast<std::size_t>(call), 0, 4);
-    load(offsetof(seccomp_data, args) + 8 * index);
-    add(BPF_JMP | test | BPF_K, value, 0, 1);
-    end(action);
-    load(offsetof(seccomp_data, nr));
-  };
-  load(offsetof(seccomp_data, nr));
-  // A non-blocking poll does not need to stop the thread.
-  for (const long call : {SYS_epoll_wait, SYS_epoll_pwait})
-    end_if_argument(call, 3, BPF_JEQ, 0, SECCOMP_RET_ALLOW);
-  for (const Syscalls& calls : {other_stopping_calls, polling_calls, receiving_calls, sending_calls,
-                                signalling_calls, file_changing_calls})
-    for (const auto call : calls) end_if_call(call, SECCOMP_RET_TRACE);
-  // These may make standard input another file, or change whether reading it waits.
-  end_if_argument(SYS_close, 0, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_dup2, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_dup3, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETFL, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_ioctl, 1, BPF_JEQ, FIONBIO, SECCOMP_RET_TRACE);
-  // These wait for a lock, or limit later waits.
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETLKW, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_RCVTIMEO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_setsockopt, 2, BPF_JEQ, SO_SNDTIMEO, SECCOMP_RET_TRACE);
-  for (const auto call : syncing_calls)  // without a disk they succeed, without any effect
-    end_if_call(call, has_disk ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO);
-  end_if_argument(SYS_mmap, 3, BPF_JSET, MAP_SHARED, SECCOMP_RET_TRACE);
-  if (has_disk) {
-    for (const auto call : truncating_calls) end_if_call(call, SECCOMP_RET_TRACE);
-    end_if_argument(SYS_open, 1, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
-    end_if_argument(SYS_openat, 2, BPF_JSET, O_TRUNC, SECCOMP_RET_TRACE);
-    end_if_call(SYS_io_setup, SECCOMP_RET_ERRNO | ENOSYS);  // the disk would miss its writes
-  }
-  end_if_call(SYS_sched_setaffinity, SECCOMP_RET_ERRNO);  // it succeeds, without any effect
-  end_if_call(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS);
-  end(SECCOMP_RET_ALLOW);
-  const sock_fprog program = {static_cast<unsigned short>(filter.size()), filter.data()};
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-      prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0) {
-    std::perror("eddy: cannot install a seccomp filter");
-    _exit(127);  // an exception would unwind eddy's stack in this forked process
-  }
-}
-
 }  // namespace
 
-std::string why_not_traced(const std::string& bin) {
-  struct stat file = {};
-  if (stat(bin.c_str(), &file) == 0 && (file.st_mode & (S_ISUID | S_ISGID)) != 0)
-    return "it is setuid or setgid, and would lose its privileges; leave out --simulate";
-  if (access(proc_path(getpid(), "mem").c_str(), R_OK) != 0)
-    return "there is no /proc here: mount it (mount -t proc proc /proc), or leave out --simulate";
-  static const bool is_permitted = [] {
-    const ChildProcess child([] { return pause(); });
-    char byte = 0;
-    return ptrace(PTRACE_SEIZE, child.pid(), 0, 0) == 0 &&
-           read_memory(child.pid(), reinterpret_cast<std::uint64_t>(&byte), &byte, sizeof byte);
-  }();
-  if (is_permitted) return "";
-  return "this system does not permit ptrace(2): enable it (in Docker: --cap-add=SYS_PTRACE; "
-         "elsewhere: sysctl kernel.yama.ptrace_scope=1), or leave out --simulate";
-}
-
-std::string why_not_repeatable() {
-  static const bool is_repeatable = [] {
-    const RandomPipe random;
-    const pid_t pid = fork_into_namespaces();
-    if (pid == 0) _exit(!mount_private_files(random) || personality(ADDR_NO_RANDOMIZE) == -1);
-    return pid > 0 && wait_for_child(pid) == 0;
-  }();
-  if (is_repeatable) return "";
-  return "this run may not be reproducible from its seed: nodes see the system's process ids, "
-         "addresses and random numbers, because it refuses namespaces, mounts or personality(2)";
-}
-
-Launcher::Launcher() : page_id_(shmget(IPC_PRIVATE, sizeof(ClockPage), IPC_CREAT | 0700)) {
+Launcher::Launcher(int index, std::string directory, bool has_disk, Random& random)
+    : index_(index), directory_(std::move(directory)), has_disk_(has_disk), random_(random) {
+  mkfifo(random_pipe_.c_str(), 0666);
+  random_fd_ = open(random_pipe_.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC);
+  if (random_fd_ < 0) throw_errno("cannot create the pipe " + random_pipe_);
+  page_id_ = shmget(IPC_PRIVATE, sizeof(ClockPage), IPC_CREAT | 0700);
   void* const memory = shmat(page_id_, nullptr, 0);
   if (memory == reinterpret_cast<void*>(-1)) throw_errno("shmat");
   shmctl(page_id_, IPC_RMID, nullptr);  // it is freed after the last detach
   page_ = static_cast<ClockPage*>(memory);
 }
 
-pid_t Launcher::fork_process(TracedNode& node, int index, const Strings& command,
-                             StandardStreams streams, Pipe attached) {
-  const Time delay = node.random.between(Time(0), max_start_delay);
-  const Time step =
-      pid_ > 0 ? node.random.between(-max_wall_clock_step, max_wall_clock_step) : Time(0);
+Launcher::~Launcher() {
+  shmdt(page_);
+  close(random_fd_);
+}
+
+void Launcher::launch(const Strings& command, StandardStreams streams,
+                      const std::function<void(pid_t)>& follow) {
+  const Time delay = random_.between(Time(0), max_start_delay);
+  const bool is_restart = page_->wall_offset_ns != 0;
+  const Time step = is_restart ? random_.between(-max_wall_clock_step, max_wall_clock_step) : 0s;
   *page_ = {page_->monotonic_ns, (first_wall_clock - boot_time + step).count(), 0};
   std::memcpy(reinterpret_cast<char*>(page_) + code_offset, __start_eddy_clock,
               static_cast<std::size_t>(__stop_eddy_clock - __start_eddy_clock));
-  exit_status_ = 0;
-  has_program_ = false;
-  if (has_in_first_bytes(command[0], 1 << 20, "_ZNSt13random_device"))  // an imported symbol
-    node.add_note(NoteKind::nondeterminism,
-                  "uses std::random_device, which reads the hardware generator unless given "
-                  "\"/dev/urandom\"");
-  node.random_pipe.fill(node.random);
+  fill_random_pipe();
+
+  const Pipe attached = make_pipe();  // the child waits for a byte, which means that it is traced
   pid_t child = fork_into_namespaces();
   if (child < 0) child = fork();
   if (child < 0) throw_errno("fork");
-  if (child > 0) return child;
+  if (child > 0) {
+    close(attached.read_end);
+    constexpr long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
+                             PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD |
+                             PTRACE_O_EXITKILL;
+    if (ptrace(PTRACE_SEIZE, child, 0, options) != 0) throw_errno("ptrace");
+    if (write(attached.write_end, "", 1) != 1) throw_errno("starting a node");
+    follow(child);
+    close(attached.write_end);
+    return;
+  }
 
   close(attached.write_end);
-  char byte = 0;
-  if (read(attached.read_end, &byte, 1) != 1) _exit(1);
-  if (getpid() == 1) mount_private_files(node.random_pipe);  // or see why_not_repeatable()
-  if (chdir(node.working_directory.c_str()) != 0) _exit(1);
-  if (getpid() == 1 && fork_with_id(index + 2) != 0) {
+  if (char byte = 0; read(attached.read_end, &byte, 1) != 1) _exit(1);
+  if (getpid() == 1) mount_private_files(random_pipe_);  // or see why_not_repeatable()
+  if (chdir(directory_.c_str()) != 0) _exit(1);
+  if (getpid() == 1 && fork_with_id(index_ + 2) != 0) {
     // The first process of a namespace is special to the kernel, so it only starts the node.
     syscall(SYS_close_range, 0, ~0U, 0);
     while (wait(nullptr) > 0) continue;
     _exit(0);
   }
-  clean_environment(command[0], node.working_directory);
+  clean_environment(command[0], directory_);
   personality(ADDR_NO_RANDOMIZE);
-  install_syscall_filter(node.has_disk());
+  install_syscall_filter(has_disk_);
   std::this_thread::sleep_for(delay);
   exec_program(command, streams);
 }
 
-void Launcher::on_exec(pid_t tid, Random& random) {
-  has_program_ = true;
+void Launcher::patch_program(pid_t tid) {
   ptrace(PTRACE_SYSCALL, tid, 0, 0);  // to the end of execve()
   wait_for_child(tid, __WALL);
   std::ifstream auxv(proc_path(tid, "auxv"), std::ios::binary);  // see getauxval(3)
@@ -362,11 +259,48 @@ void Launcher::on_exec(pid_t tid, Random& random) {
     const auto [type, value] = entry;
     if (type == AT_SYSINFO_EHDR) replace_clock(tid, value, page_id_);
     if (type == AT_RANDOM) {
-      const std::uint64_t bytes[] = {random.next(), random.next()};
-      write_memory(tid, value, bytes, sizeof bytes);
+      const std::uint64_t bytes[] = {random_.next(), random_.next()};
+      write_memory(tid, value, bytes_of(bytes));
     }
   }
   stop_cycle_counter(tid);
 }
 
-}  // namespace eddy
+void Launcher::fill_random_pipe() {
+  while (bytes_in(random_fd_) < PIPE_BUF) {
+    std::uint64_t numbers[PIPE_BUF / 8];
+    for (std::uint64_t& number : numbers) number = random_.next();
+    if (write(random_fd_, numbers, sizeof numbers) < 0) return;
+  }
+}
+
+}  // namespace eddy::traced
+
+std::string eddy::why_not_traced(const std::string& bin) {
+  struct stat file = {};
+  if (stat(bin.c_str(), &file) == 0 && (file.st_mode & (S_ISUID | S_ISGID)) != 0)
+    return "it is setuid or setgid, and would lose its privileges; run without --simulate";
+  if (access(traced::proc_path(getpid(), "mem").c_str(), R_OK) != 0)
+    return "there is no /proc here: mount it (mount -t proc proc /proc), or run without --simulate";
+  static const bool is_permitted = [] {
+    const ChildProcess child([] { return pause(); });
+    char byte = 0;
+    return ptrace(PTRACE_SEIZE, child.pid(), 0, 0) == 0 &&
+           traced::read_memory(child.pid(), reinterpret_cast<std::uint64_t>(&byte), &byte, 1);
+  }();
+  if (is_permitted) return "";
+  return "this system does not permit ptrace(2): enable it (in Docker: --cap-add=SYS_PTRACE; "
+         "elsewhere: sysctl kernel.yama.ptrace_scope=1), or run without --simulate";
+}
+
+std::string eddy::why_not_repeatable() {
+  static const bool is_repeatable = [] {
+    const pid_t pid = traced::fork_into_namespaces();
+    if (pid == 0)
+      _exit(!traced::mount_private_files("/dev/urandom") || personality(ADDR_NO_RANDOMIZE) == -1);
+    return pid > 0 && wait_for_child(pid) == 0;
+  }();
+  if (is_repeatable) return "";
+  return "this run may not be reproducible from its seed: nodes see the system's process ids, "
+         "addresses and random numbers, because it refuses namespaces, mounts or personality(2)";
+}

@@ -1,0 +1,40 @@
+#pragma once
+
+#include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/cluster/traced/pacing.hpp"
+
+namespace eddy::traced {
+
+/// The virtual time at which a trial begins. Some programs treat time 0 as unset.
+constexpr Time boot_time = 1000s;
+
+/// Starts a node's process, and makes it see virtual time, and the same memory and random numbers
+/// in each run.
+class Launcher {
+ public:
+  /// The node's `index` determines its process id. It runs in `directory`, and draws from `random`.
+  Launcher(int index, std::string directory, bool has_disk, Random& random);
+  ~Launcher();
+
+  /// Forks a traced process that runs `command`. Calls `follow` with its id, to handle its stops.
+  void launch(const Strings& command, StandardStreams streams,
+              const std::function<void(pid_t)>& follow);
+  /// Call when a thread has stopped in execve(), before the new program runs.
+  void patch_program(pid_t tid);
+  /// Call before a process may read /dev/random or /dev/urandom.
+  void fill_random_pipe();
+  ClockPage& clock_page() const { return *page_; }
+
+ private:
+  int index_;
+  std::string directory_;
+  bool has_disk_;
+  Random& random_;
+  TemporaryDirectory pipe_directory_;
+  std::string random_pipe_ = pipe_directory_.path() / "random";  ///< replaces the random devices
+  int random_fd_;
+  int page_id_;  ///< shared memory id of `page_`
+  ClockPage* page_;
+};
+
+}  // namespace eddy::traced
