@@ -25,12 +25,7 @@ Time EventLoop::next_timer() const {
 }
 
 void VirtualLoop::run_once() {
-  constexpr int max_callbacks_at_one_time = 10'000'000;
-  const Time due = next_timer();
-  callbacks_at_this_time_ = due > now_ ? 0 : callbacks_at_this_time_ + 1;
-  if (callbacks_at_this_time_ > max_callbacks_at_one_time)
-    throw std::logic_error("virtual time is stuck: a timer with no delay keeps being rescheduled");
-  now_ = std::max(now_, due);
+  now_ = std::max(now_, next_timer());
   timers_.pop_due(now_)();
 }
 

@@ -58,8 +58,7 @@ class EventLoop {
   bool stopped_ = false;
 };
 
-/// Virtual time: the clock jumps to the time of the next callback. run() throws InternalError if no
-/// timer is pending, and std::logic_error if time stops advancing.
+/// Virtual time: the clock jumps to the time of the next callback.
 class VirtualLoop : public EventLoop {
  public:
   Time now() const override { return now_; }
@@ -69,7 +68,6 @@ class VirtualLoop : public EventLoop {
 
  private:
   Time now_{0};
-  int callbacks_at_this_time_ = 0;
 };
 
 /// A loop that also waits for file descriptors.

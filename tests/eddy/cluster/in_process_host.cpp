@@ -74,12 +74,19 @@ Time InProcessHost::step_time() const {
 }
 
 void InProcessHost::run_step(const std::function<void()>& step) {
+  constexpr int max_steps_at_one_time = 1'000'000;
   try {
     step();
   } catch (const glomers::InvariantError& error) {
     node_->log(error.what());
     fail("violated the invariant '" + error.invariant + "'", "", FailureKind::death);
+  } catch (const std::exception& error) {
+    fail(std::string("threw an exception: ") + error.what(), "", FailureKind::death);
   }
+  steps_at_this_time_ = node_->now() > last_step_ ? 0 : steps_at_this_time_ + 1;
+  if (steps_at_this_time_ > max_steps_at_one_time)
+    fail("keeps virtual time from passing: does it set a timer with no delay again and again?", "",
+         FailureKind::endless_computation);
   last_step_ = node_->now();
   for (Message& message : node_->take_output()) on_message_(std::move(message));
   set_alarm();

@@ -13,7 +13,7 @@
 
 namespace eddy {
 
-/// The node's handlers take no virtual time. A violated invariant is thrown as NodeFailure.
+/// The node's handlers take no virtual time. Its exceptions are rethrown as NodeFailure.
 class InProcessHost : public NodeHost {
  public:
   /// `lateness` delays its timers, as on a busy machine. `scheduler` may be null.
@@ -52,7 +52,8 @@ class InProcessHost : public NodeHost {
   bool paused_ = false;
   std::vector<Message> waiting_;  ///< messages that arrived during the pause
   Time last_step_{0};             ///< by the node's clock
-  TimerId alarm_ = {};            ///< for the node's next timer
+  int steps_at_this_time_ = 0;
+  TimerId alarm_ = {};  ///< for the node's next timer
   SkewedClock clock_;
 };
 

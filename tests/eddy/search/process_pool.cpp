@@ -14,7 +14,6 @@
 #include <thread>
 #include <utility>
 
-#include "tests/eddy/check/findings.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/workloads/usage_error.hpp"
 
@@ -26,7 +25,7 @@ constexpr int interrupted_status = 130;
 std::string describe_exit(int status) {
   if (WIFEXITED(status)) return fmt::format("a node called exit({})", WEXITSTATUS(status));
   if (WTERMSIG(status) == SIGPROF) return "a node never returned from a handler";
-  return std::string("a node crashed: ") + strsignal(WTERMSIG(status));
+  return std::string("the process that ran the test crashed: ") + strsignal(WTERMSIG(status));
 }
 
 class Pool {
@@ -88,10 +87,6 @@ class Pool {
         return interrupted_status;
       } catch (const UsageError& error) {
         line["usage_error"] = error.what();
-      } catch (const std::system_error& error) {
-        line["fatal_error"] = error.what();
-      } catch (const InternalError& error) {
-        line["fatal_error"] = error.what();
       } catch (const std::exception& error) {
         line["error"] = error.what();
       }
@@ -109,8 +104,8 @@ class Pool {
       Json line = parse_json(text);
       if (line["cannot_print"] == true) std::cout.setstate(std::ios::badbit);
       if (line.contains("usage_error")) throw UsageError(line.value("usage_error", ""));
-      if (line.contains("fatal_error")) throw std::runtime_error(line.value("fatal_error", ""));
-      if (!on_result_(process.next, {line["value"], line.value("error", "")})) return false;
+      if (line.contains("error")) throw std::runtime_error(line.value("error", ""));
+      if (!on_result_(process.next, {line["value"], ""})) return false;
       process.next += step_;
     }
     return true;

@@ -21,12 +21,10 @@ using Job = std::function<Json(std::uint64_t number)>;
 using OnResult = std::function<bool(std::uint64_t number, const JobResult& result)>;
 
 /// Runs the jobs 0 to count - 1. Calls `on_result` for each, in any order, until it returns false,
-/// and `on_wait` at least once per second. If a node crashes, exits, hangs or throws in a job, that
-/// job's result is an error.
+/// and `on_wait` at least once per second. If a job's process dies, that job's result is an error.
 ///
-/// A UsageError, InternalError or std::system_error is not the node's fault, so it ends all jobs
-/// and is thrown here, the last two as std::runtime_error. Also throws Interrupted; see
-/// catch_interrupts().
+/// No exception is a node's fault, so one from a job ends all jobs and is thrown here, as
+/// UsageError or std::runtime_error. Also throws Interrupted; see catch_interrupts().
 void run_jobs(
     std::uint64_t count, std::uint64_t processes, const Job& job, const OnResult& on_result,
     const std::function<void()>& on_wait = [] {});

@@ -233,7 +233,7 @@ TEST_CASE("a sweep collects the seeds that fail") {
 }
 
 TEST_CASE("an error of eddy or of its options ends all jobs, and does not count as a node's") {
-  CHECK(run_job([]() -> Json { throw std::logic_error("stuck"); }).error == "stuck");
+  CHECK_THROWS_WITH(run_job([]() -> Json { throw std::out_of_range("map::at"); }), "map::at");
   CHECK_THROWS_WITH(run_job([]() -> Json { throw InternalError("oops"); }), "bug in eddy: oops");
   CHECK_THROWS_AS(run_job([]() -> Json { throw UsageError("no such choice point"); }), UsageError);
   const auto fail_to_fork = []() -> Json {
