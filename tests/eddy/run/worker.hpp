@@ -31,7 +31,7 @@ struct TrialContext {
   void record_fault(const std::string& f, const Json& value) const;
 
   /// Connects a new client to the node. As in Maelstrom, its name is `c` and this number. c0 sends
-  /// `init`. Then come each worker's first client, each node's set-up client, and all later ones.
+  /// `init`. Then come each worker's first client, each node's setup client, and all later ones.
   /// The report's page relies on this order.
   std::unique_ptr<NetworkPort> connect(std::int64_t number, const std::string& node,
                                        Time reply_timeout) const;

@@ -205,6 +205,15 @@ class KafkaGenerator {
   std::map<int, Consumer> consumers_;  ///< by worker
 };
 
+/// A poll of every log from its beginning, and the committed offsets.
+std::vector<Json> read_all_logs(const History& history) {
+  Offsets offsets;
+  for (const Op& op : history)
+    if (op.f == "send") offsets[op.value.at(0).at(1)] = 0;
+  return {{{"type", "poll"}, {"offsets", offsets}},
+          {{"type", "list_committed_offsets"}, {"keys", keys_of(offsets)}}};
+}
+
 Workload make_kafka(const WorkloadOptions& options) {
   const auto generator = std::make_shared<KafkaGenerator>(options);
   return {.next = std::bind_front(&KafkaGenerator::next, generator),
@@ -212,7 +221,8 @@ Workload make_kafka(const WorkloadOptions& options) {
           .client_restart_interval = Time(30s) / options.worker_count,
           .observe = std::bind_front(&KafkaGenerator::observe, generator),
           .next_final = std::bind_front(&KafkaGenerator::next_final, generator),
-          .final_time_limit = 10s};
+          .final_time_limit = 10s,
+          .convergence_requests = read_all_logs};
 }
 
 /// A client can poll only after an assign.
@@ -225,23 +235,13 @@ ScriptGenerator kafka_script() {
   };
 }
 
-/// A poll of every log from its beginning, and the committed offsets.
-std::vector<Json> read_all_logs(const History& history) {
-  Offsets offsets;
-  for (const Op& op : history)
-    if (op.f == "send") offsets[op.value.at(0).at(1)] = 0;
-  return {{{"type", "poll"}, {"offsets", offsets}},
-          {{"type", "list_committed_offsets"}, {"keys", keys_of(offsets)}}};
-}
-
 }  // namespace
 
 WorkloadSpec kafka_workload() {
   return {.checker = find_checker("kafka"),
           .make = make_kafka,
           .has_keys = true,
-          .script_generator = kafka_script(),
-          .convergence_requests = read_all_logs};
+          .script_generator = kafka_script()};
 }
 
 }  // namespace eddy

@@ -161,13 +161,24 @@ class StrictKvGenerator {
   std::map<int, FinalGenerator> finals_;  ///< by worker
 };
 
+std::vector<Invocation> reads_of_written_keys(const History& history) {
+  std::set<Json> keys;
+  for (const Op& op : history)
+    if (op.type == OpType::ok && op.f == "write") keys.insert(op.value.at(0));
+  std::vector<Invocation> reads;
+  for (const Json& key : keys)
+    reads.push_back({.f = "read", .value = Json::array({key, nullptr}), .final = true});
+  return reads;
+}
+
 template <class Generator>
 Workload lin_kv_with(const std::shared_ptr<Generator>& generator, const WorkloadOptions& options) {
   return {.next = std::bind_front(&Generator::next, generator),
           .client = lin_kv_client,
           .reusable_clients = true,
           .reply_timeout = std::max<Time>(1s, 10 * options.latency),
-          .observe = std::bind_front(&Generator::observe, generator)};
+          .observe = std::bind_front(&Generator::observe, generator),
+          .final_reads = reads_of_written_keys};
 }
 
 Workload make_lin_kv(const WorkloadOptions& options) {
@@ -188,24 +199,13 @@ ScriptGenerator lin_kv_script() {
   };
 }
 
-std::vector<Invocation> reads_of_written_keys(const History& history) {
-  std::set<Json> keys;
-  for (const Op& op : history)
-    if (op.type == OpType::ok && op.f == "write") keys.insert(op.value.at(0));
-  std::vector<Invocation> reads;
-  for (const Json& key : keys)
-    reads.push_back({.f = "read", .value = Json::array({key, nullptr}), .final = true});
-  return reads;
-}
-
 }  // namespace
 
 WorkloadSpec lin_kv_workload() {
   return {.checker = find_checker("lin-kv"),
           .make = make_lin_kv,
           .script_generator = lin_kv_script(),
-          .script_ends_with_read = true,
-          .final_reads = reads_of_written_keys};
+          .script_ends_with_read = true};
 }
 
 }  // namespace eddy

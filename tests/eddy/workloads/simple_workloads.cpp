@@ -10,6 +10,16 @@
 namespace eddy {
 namespace {
 
+/// The final operations of workloads that store nothing: after faults, they show whether each node
+/// serves requests again.
+auto probe_after_faults(Invocation probe) {
+  probe.final = true;
+  return [probe](const History& history) {
+    const auto is_fault = [](const Op& op) { return op.process == nemesis_process; };
+    return std::vector<Invocation>(std::ranges::any_of(history, is_fault) ? 1 : 0, probe);
+  };
+}
+
 Workload make_echo(const WorkloadOptions&) {
   const auto next = [](int, Random& random) {
     return Invocation{"echo", fmt::format("Please echo {}", random.below(128))};
@@ -20,7 +30,8 @@ Workload make_echo(const WorkloadOptions&) {
     Json body = {{"type", "echo"}, {"echo", invocation.value}};
     send_request(port, invocation, {std::move(body), {"echo"}}, done, on_reply);
   };
-  return {next, client};
+  const auto probe = probe_after_faults({"echo", "Are you still there?"});
+  return {.next = next, .client = client, .final_reads = probe};
 }
 
 Workload make_unique_ids(const WorkloadOptions&) {
@@ -28,17 +39,8 @@ Workload make_unique_ids(const WorkloadOptions&) {
   const auto client = [](const Invocation& invocation, ClientPort& port, Done done) {
     send_request(port, invocation, {{{"type", "generate"}}, {"id"}}, done);
   };
-  return {.next = next, .client = client, .reusable_clients = true};
-}
-
-/// The final operations of workloads that store nothing: after faults, they show whether each node
-/// serves requests again.
-auto probe_after_faults(Invocation probe) {
-  probe.final = true;
-  return [probe](const History& history) {
-    const auto is_fault = [](const Op& op) { return op.process == nemesis_process; };
-    return std::vector<Invocation>(std::ranges::any_of(history, is_fault) ? 1 : 0, probe);
-  };
+  const auto probe = probe_after_faults({"generate"});
+  return {.next = next, .client = client, .reusable_clients = true, .final_reads = probe};
 }
 
 using Indices = std::vector<std::size_t>;
@@ -182,12 +184,8 @@ WorkloadSpec counter_spec(const std::string& name, bool can_decrease) {
 }  // namespace
 
 std::vector<WorkloadSpec> simple_workloads() {
-  return {{.checker = find_checker("echo"),
-           .make = make_echo,
-           .final_reads = probe_after_faults({"echo", "Are you still there?"})},
-          {.checker = find_checker("unique-ids"),
-           .make = make_unique_ids,
-           .final_reads = probe_after_faults({"generate"})},
+  return {{find_checker("echo"), make_echo},
+          {find_checker("unique-ids"), make_unique_ids},
           {.checker = find_checker("broadcast"), .make = make_broadcast, .has_topology = true},
           {find_checker("g-set"), make_g_set},
           counter_spec("g-counter", /*can_decrease=*/false),
