@@ -49,9 +49,9 @@ std::vector<Flag> test_flags(TestOptions& test) {
        "mean duration of a fault and of the gap between faults", 0.001, 1e6},
       {"targeted", "", &test.targeted,
        "aim short faults at active nodes and send operations in bursts, as `eddy fuzz` does"},
-      {"p-loss", "P", &test.p_loss, "probability that `loss` drops a message", 0, 1},
-      {"p-duplicate", "P", &test.p_duplicate, "probability that `duplicate` repeats a message", 0,
-       1},
+      {"p-loss", "P", &test.p_loss, "probability that `loss` drops a message", 1e-6, 1},
+      {"p-duplicate", "P", &test.p_duplicate, "probability that `duplicate` repeats a message",
+       1e-6, 1},
       with_choices({"crash-tolerance", "LEVEL", &test.crash_tolerance,
                     "data that must survive crashes: durable (everything acknowledged) or "
                     "survivors (only data on surviving nodes). Default with --nemesis crash-stop: "

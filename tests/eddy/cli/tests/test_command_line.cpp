@@ -66,7 +66,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {simulated + "-w echo --p-loss 0.1", "--p-loss needs --nemesis loss"},
       {simulated + "-w echo --p-duplicate 0.9 --nemesis loss",
        "--p-duplicate needs --nemesis duplicate"},
-      {simulated + "-w echo --p-loss 0 --nemesis loss", "--nemesis loss cannot take effect"},
+      {simulated + "-w echo --p-loss 0 --nemesis loss", "must be from 1e-06 to 1"},
       {simulated + "-w echo --nemesis crash-stop", "--nemesis crash-stop cannot take effect"},
       {simulated + "-w echo --nemesis one-way", "--nemesis one-way cannot take effect"},
       {"explore -w echo --node-count 1 --nemesis partition",
