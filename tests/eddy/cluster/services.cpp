@@ -158,7 +158,7 @@ void add_services(Network& network, Random random) {
       std::optional<Json> reply;
       if (network.faults().refusing_services)
         reply.emplace(
-            RpcError(ErrorCode::temporarily_unavailable, id + " refuses for now").to_body());
+            RpcError(ErrorCode::temporarily_unavailable, id + " is temporarily unavailable").to_body());
       else
         reply = service(request);
       if (!reply) return;
