@@ -56,6 +56,7 @@ class SavedTrial {
       run_trial(test_, hooks, trial_);
     } catch (const std::exception& error) {
       set_error(error);
+      trial_.result.verdict = Verdict::unknown;  // no exception is the node's fault
       progress.clear();
       save();
       std::cout << "the partial results are in " << directory_.string() << std::endl;

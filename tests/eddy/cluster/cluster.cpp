@@ -140,6 +140,7 @@ void Cluster::handle_input(Member& member, const Message& message) {
 }
 
 void Cluster::handle_output(Member& member, Message message) {
+  if (drops_late_replies_ && network_.removed_at(message.dest)) return;
   NodeHost& sender = *member.host;
   if (!member.silenced) silence_if_misbehaving(member, message);
   if (member.silenced) return;

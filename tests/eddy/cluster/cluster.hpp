@@ -47,6 +47,8 @@ class Cluster {
   void restart(const std::string& id);
   void pause(const std::string& id);
   void resume(const std::string& id);
+  /// From now on, drops a reply to a client that has left, instead of silencing its sender.
+  void drop_late_replies() { drops_late_replies_ = true; }
 
   NodeHost& host(const std::string& id) const { return *members_.at(id).host; }
   const Strings& ids() const { return ids_; }
@@ -97,6 +99,7 @@ class Cluster {
   Strings ids_;
   std::map<std::string, Member> members_;
   Violations violations_;
+  bool drops_late_replies_ = false;
   /// How often each message was recently sent to a receiver whose queue is long.
   std::map<std::string, std::size_t> flood_sample_;
   std::size_t flood_sample_size_ = 0;

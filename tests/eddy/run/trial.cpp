@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "tests/eddy/cluster/os.hpp"
-
 namespace eddy {
 namespace {
 
@@ -153,14 +151,14 @@ TrialResult check_trial(const Trial& trial) {
 
 TrialResult result_of_error(const Test& test, const std::exception& error) {
   TrialResult result;
-  const bool was_interrupted = dynamic_cast<const Interrupted*>(&error) != nullptr;
-  result.verdict = was_interrupted ? Verdict::unknown : Verdict::invalid;
+  result.verdict = Verdict::invalid;
   result.error = error.what();
   result.notes = option_notes(test);
   if (const auto* const failure = dynamic_cast<const NodeFailure*>(&error)) {
     result.node_failure = *failure;
-    result.explanations = {{{.kind = "node failure", .sentence = result.error}, "error"}};
-    result.explanations[0].sentence.nodes = {failure->node};
+    Finding finding = {.kind = "node failure", .sentence = result.error};
+    finding.sentence.nodes = {failure->node};
+    result.explanations.push_back({finding, /*source=*/"error"});
   }
   return result;
 }

@@ -65,3 +65,25 @@ TEST_CASE("processes are paused, killed and started again") {
     if (std::string(fault) == "kill") CHECK(results.stats.at("echo").info > 0);
   }
 }
+
+TEST_CASE("the notes about a node that ends the test are kept") {
+  TestOptions options = process_options("echo");
+  options.bin = "/bin/sh";
+  options.node_count = 1;
+  const std::string reply =
+      R"({"src": "n0", "dest": "c0", "body": {"type": "init_ok", "in_reply_to": 1}})";
+  options.node_arguments = {"-c", "read init; echo '" + reply + " 2'; read request; exit 3"};
+  const Trial trial = run_trial(options);
+  CHECK(contains(trial.result.error, "exited with status 3"));
+  CHECK(contains(join(trial.result.notes, "\n"), "printed more than one value on a line"));
+  CHECK(trial.traffic.client_messages > 0);
+}
+
+TEST_CASE("two failures of nodes are alike if they differ only in their details") {
+  const auto result = [](const std::string& node, const std::string& text) {
+    return result_of_error({}, NodeFailure(node, text));
+  };
+  const TrialResult flood = result("n0", "flooded the network: 5000 messages are queued for n1");
+  CHECK(flood.fails_like(result("n1", "flooded the network: 5001 messages are queued for n2")));
+  CHECK_FALSE(flood.fails_like(result("n0", "exited with status 3")));
+}
