@@ -92,11 +92,7 @@ const Module* find_module(const std::string& bin) {
   return &modules.emplace(bin, std::move(found)).first->second;
 }
 
-const glomers::Install& load_application(const std::string& bin, const Strings& arguments) {
-  static std::map<std::pair<std::string, Strings>, glomers::Install> loaded;
-  const auto key = std::pair(bin, arguments);
-  if (loaded.contains(key)) return loaded.at(key);
-
+glomers::Install load_application(const std::string& bin, const Strings& arguments) {
   const Module* const found = find_module(bin);
   if (!found)
     throw std::invalid_argument(
@@ -108,7 +104,7 @@ const glomers::Install& load_application(const std::string& bin, const Strings& 
       glomers::parse_arguments(exports_of(found->library)->program(), arguments);
   glomers::Node scratch({});
   install(scratch);  // throws if the program rejects the arguments
-  return loaded[key] = IsolatedInstall{found, arguments};
+  return IsolatedInstall{found, arguments};
 }
 
 std::filesystem::path solutions_directory() {

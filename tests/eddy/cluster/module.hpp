@@ -48,7 +48,7 @@ const Module* find_module(const std::string& bin);
 ///
 /// Each node needs its own copy of the function, which must outlive it: if the module has static
 /// variables, every call loads it afresh, and unloads what the previous call had loaded.
-const glomers::Install& load_application(const std::string& bin, const Strings& arguments);
+glomers::Install load_application(const std::string& bin, const Strings& arguments);
 
 /// Returns the directory that contains this project's nodes, each named after its workload.
 std::filesystem::path solutions_directory();

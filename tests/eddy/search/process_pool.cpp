@@ -39,8 +39,6 @@ class Pool {
     }
     for (const Process& process : processes_) process.child->terminate(cleanup_period);
   }
-  Pool(const Pool&) = delete;
-  Pool& operator=(const Pool&) = delete;
 
   void run(const std::function<void()>& on_wait) {
     for (std::uint64_t first = 0; first < step_; ++first) start(first);
