@@ -5,10 +5,6 @@
 
 namespace eddy {
 
-double Traffic::per_operation(std::uint64_t total) const {
-  return operation_count ? static_cast<double>(total) / static_cast<double>(operation_count) : 0;
-}
-
 Json Traffic::to_json() const {
   Json json = {{"clients", {{"msg-count", client_messages}}},
                {"servers", {{"msg-count", server_messages}, {"bytes", server_bytes}}}};

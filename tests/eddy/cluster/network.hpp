@@ -31,7 +31,9 @@ struct Traffic {
   std::size_t operation_count = 0;  ///< client operations; set by the caller
 
   /// Returns 0 if there were no operations.
-  double per_operation(std::uint64_t total) const;
+  double per_operation(std::uint64_t total) const {
+    return operation_count ? static_cast<double>(total) / static_cast<double>(operation_count) : 0;
+  }
   double messages_per_operation() const { return per_operation(server_messages); }
   double bytes_per_operation() const { return per_operation(server_bytes); }
 

@@ -87,12 +87,9 @@ void ProcessHost::resume() {
 void ProcessHost::deliver(const Message& message) {
   if (input_fd_ < 0) return;
   log_.on_message();
-  // Some programs need the id, which Maelstrom adds.
-  to_write_ += dump_json({{"id", message.id.value_or(0)},
-                          {"src", message.src},
-                          {"dest", message.dest},
-                          {"body", message.body}}) +
-               '\n';
+  Json line = message;
+  line["id"] = message.id.value_or(0);  // some programs need the id, which Maelstrom adds
+  to_write_ += dump_json(line) + '\n';
   ++unwritten_lines_;
   const std::size_t waiting = to_write_.size() - written_;
   if (waiting > max_unread_input_bytes)

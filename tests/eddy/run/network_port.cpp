@@ -5,13 +5,13 @@
 namespace eddy {
 
 NetworkPort::NetworkPort(EventLoop& loop, Network& network, std::string client, std::string node,
-                         Time reply_timeout, StrayReplies* stray_replies)
+                         Time reply_timeout, std::string* stray_reply)
     : loop_(loop),
       network_(network),
       client_(std::move(client)),
       node_(std::move(node)),
       reply_timeout_(reply_timeout),
-      stray_replies_(stray_replies) {
+      stray_reply_(stray_reply) {
   network_.add(client_, Network::Role::client, [this](const Message& message) { handle(message); });
 }
 
@@ -49,13 +49,12 @@ void NetworkPort::handle(const Message& message) {
     if (type_of(reply) == "error") result.error = glomers::RpcError::from_body(reply);
     return finish(msg_id, std::move(result));
   }
-  const bool is_late = 0 < msg_id && msg_id <= (stray_replies_ ? last_timeout_ : last_msg_id_);
+  const bool is_late = 0 < msg_id && msg_id <= (stray_reply_ ? last_timeout_ : last_msg_id_);
   if (is_late) return;
   if (calls_.empty()) {
-    if (stray_replies_ && !stray_replies_->contains(message.src))
-      (*stray_replies_)[message.src] =
-          fmt::format("{} replied to {}, which was not waiting for a reply: {}", message.src,
-                      client_, short_json(reply));
+    if (stray_reply_ && stray_reply_->empty())
+      *stray_reply_ = fmt::format("{} replied to {}, which was not waiting for a reply: {}",
+                                  message.src, client_, short_json(reply));
     return;
   }
   const auto& [expected, call] = *calls_.begin();

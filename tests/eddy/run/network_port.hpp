@@ -11,15 +11,13 @@
 
 namespace eddy {
 
-/// For each node, describes the first message that it sent to a client that was not waiting.
-using StrayReplies = std::map<std::string, std::string>;
-
 /// The client joins the network when its port is constructed, and leaves it when the port is
-/// destroyed. If `stray_replies` is null, duplicate replies are ignored.
+/// destroyed. Describes the first message that it was not waiting for in `stray_reply`, if that is
+/// empty. If it is null, duplicate replies are ignored.
 class NetworkPort : public ClientPort {
  public:
   NetworkPort(EventLoop& loop, Network& network, std::string client, std::string node,
-              Time reply_timeout = default_reply_timeout, StrayReplies* stray_replies = nullptr);
+              Time reply_timeout = default_reply_timeout, std::string* stray_reply = nullptr);
   ~NetworkPort() override;
   NetworkPort(const NetworkPort&) = delete;
   NetworkPort& operator=(const NetworkPort&) = delete;
@@ -47,7 +45,7 @@ class NetworkPort : public ClientPort {
   std::string client_;
   std::string node_;
   Time reply_timeout_;
-  StrayReplies* stray_replies_;         ///< may be null
+  std::string* stray_reply_;            ///< may be null
   std::map<std::int64_t, Call> calls_;  ///< by msg_id
   std::int64_t last_msg_id_ = 0;
   std::int64_t last_timeout_ = 0;  ///< the msg_id of the last request that timed out

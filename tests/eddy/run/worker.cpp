@@ -21,9 +21,9 @@ void TrialContext::record_fault(const std::string& f, const Json& value) const {
 std::unique_ptr<NetworkPort> TrialContext::connect(std::int64_t number, const std::string& node,
                                                    Time reply_timeout) const {
   // A node that gets a forwarded request twice legitimately replies twice.
-  auto* const strays = test.options.has_fault(FaultKind::duplicate) ? nullptr : &stray_replies;
+  auto* const stray = test.options.has_fault(FaultKind::duplicate) ? nullptr : &stray_reply;
   const std::string client = fmt::format("c{}", number);
-  return std::make_unique<NetworkPort>(loop, network, client, node, reply_timeout, strays);
+  return std::make_unique<NetworkPort>(loop, network, client, node, reply_timeout, stray);
 }
 
 Worker::Worker(const TrialContext& context, int number, std::string node)

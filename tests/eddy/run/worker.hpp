@@ -24,7 +24,7 @@ struct TrialContext {
   Network& network;
   Cluster& cluster;
   Workload& workload;
-  StrayReplies& stray_replies;
+  std::string& stray_reply;  ///< see NetworkPort
 
   /// Adds the op to the history with its index and time. The result is valid until the next call.
   const Op& record(Op op) const;
