@@ -41,8 +41,8 @@ std::string why_malformed(const Json& reply, std::string_view request, const Rep
 
 }  // namespace
 
-void send_request(ClientPort& port, const Invocation& invocation, Request request, Done done,
-                  std::function<void(const Json&)> on_reply) {
+void send_request(ClientPort& port, const Invocation& invocation, ClientRequest request,
+                  OnDone done, std::function<void(const Json&)> on_reply) {
   auto complete = [type = std::string(type_of(request.body)), schema = request.reply,
                    on_error = request.on_error, value = invocation.value, done = std::move(done),
                    on_reply = std::move(on_reply)](RpcResult result) {
@@ -56,7 +56,7 @@ void send_request(ClientPort& port, const Invocation& invocation, Request reques
   port.rpc(std::move(request.body), std::move(complete));
 }
 
-void send_setup(ClientPort& port, std::span<const Request> requests,
+void send_setup(ClientPort& port, std::span<const ClientRequest> requests,
                 const std::function<void(std::optional<std::string>)>& done) {
   if (requests.empty()) return done(std::nullopt);
   port.rpc(requests[0].body, [=, &port](const RpcResult& result) {

@@ -77,27 +77,27 @@ enum class OnError {
   always_info,       ///< for workloads whose Maelstrom client ignores error codes
 };
 
-struct Request {
+struct ClientRequest {
   Json body;
   ReplySchema reply = {};
   OnError on_error = OnError::fail_if_definite;
 };
 
-using Done = std::function<void(Completion)>;
+using OnDone = std::function<void(Completion)>;
 
 /// Performs an operation with requests to a node, and calls `done` once, immediately or later.
-using Client = std::function<void(const Invocation&, ClientPort&, Done done)>;
+using Client = std::function<void(const Invocation&, ClientPort&, OnDone done)>;
 
 /// Sends the request of an operation, and completes the operation:
 /// - as ok if the reply matches the schema, with the value of the schema's field, or else with the
 ///   invocation's value. If `on_reply` is set, it must complete the operation instead;
 /// - as `on_error` specifies after an error or a timeout;
 /// - as info after a malformed reply, with the error [malformed_reply, reason, reply].
-void send_request(ClientPort& port, const Invocation& invocation, Request request, Done done,
-                  std::function<void(const Json& reply)> on_reply = nullptr);
+void send_request(ClientPort& port, const Invocation& invocation, ClientRequest request,
+                  OnDone done, std::function<void(const Json& reply)> on_reply = nullptr);
 
 /// Sends the requests one at a time, and calls back with the first error, if any.
-void send_setup(ClientPort& port, std::span<const Request> requests,
+void send_setup(ClientPort& port, std::span<const ClientRequest> requests,
                 const std::function<void(std::optional<std::string> error)>& done);
 
 }  // namespace eddy

@@ -93,7 +93,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
 struct CustomRequests {
   Strings command;
   std::size_t count;  ///< the size of `load`, unless the program printed fewer requests
-  std::vector<Request> setup = {};
+  std::vector<ClientRequest> setup = {};
   std::vector<Invocation> load = {};
   std::vector<Invocation> final_operations = {};
 };
@@ -159,8 +159,8 @@ bool repeats_request(const Json& asked, const Json& replied) {
 
 /// A successful operation's value combines the fields of the request and the reply, so that a
 /// checker rarely needs the invocation.
-void custom_client(const Invocation& invocation, ClientPort& port, Done done) {
-  Request request = {body_of(invocation), {.allows_extra_fields = true}};
+void custom_client(const Invocation& invocation, ClientPort& port, OnDone done) {
+  ClientRequest request = {body_of(invocation), {.allows_extra_fields = true}};
   const Json& value = invocation.value;
   send_request(port, invocation, request, done, [done, value](const Json& reply) {
     Json all = value.is_null() ? Json::object() : value;

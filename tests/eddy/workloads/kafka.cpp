@@ -57,7 +57,7 @@ Completion blame_commit(Completion failed) {
 /// that it reached. A crash sends nothing and completes as info, so that a new client takes over.
 class KafkaClient {
  public:
-  void operator()(const Invocation& invocation, ClientPort& port, Done done) {
+  void operator()(const Invocation& invocation, ClientPort& port, OnDone done) {
     if (invocation.f == "send") return send(invocation, port, done);
     if (invocation.f == "poll") return poll(invocation, port, done);
     if (invocation.f == "assign") return assign(invocation, port, done);
@@ -65,18 +65,18 @@ class KafkaClient {
   }
 
  private:
-  void send(const Invocation& invocation, ClientPort& port, Done done) {
+  void send(const Invocation& invocation, ClientPort& port, OnDone done) {
     const Json& key = invocation.value.at(0).at(1);
     const Json& message = invocation.value.at(0).at(2);
     Json body = {{"type", "send"}, {"key", key}, {"msg", message}};
-    Request request = {std::move(body), {"offset", json_type::integer}};
+    ClientRequest request = {std::move(body), {"offset", json_type::integer}};
     send_request(port, invocation, std::move(request), done, [=](const Json& reply) {
       const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
       done({OpType::ok, Json::array({sent})});
     });
   }
 
-  void poll(const Invocation& invocation, ClientPort& port, Done done) {
+  void poll(const Invocation& invocation, ClientPort& port, OnDone done) {
     const auto on_reply = [this, invocation, &port, done](const Json& reply) {
       const Json& messages = reply["msgs"];
       Completion polled = {OpType::ok, Json::array({Json::array({"poll", messages})})};
@@ -98,7 +98,7 @@ class KafkaClient {
 
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
   /// offset: Maelstrom's client also requests that offset, but never finds it in the reply.
-  void assign(const Invocation& invocation, ClientPort& port, Done done) {
+  void assign(const Invocation& invocation, ClientPort& port, OnDone done) {
     const auto finish = [this, keys = invocation.value, done](const Json& extra) {
       Offsets assigned;
       for (const std::string key : keys) assigned[key] = next_offsets_[key];  // 0 for a new key
@@ -110,7 +110,7 @@ class KafkaClient {
       return finish(nullptr);
     }
     Json body = {{"type", "list_committed_offsets"}, {"keys", invocation.value}};
-    Request request = {std::move(body), {"offsets", offsets_by_key}, OnError::always_fail};
+    ClientRequest request = {std::move(body), {"offsets", offsets_by_key}, OnError::always_fail};
     send_request(port, invocation, std::move(request), done, [finish](const Json& reply) {
       finish({{"committed", reply["offsets"]}});
     });

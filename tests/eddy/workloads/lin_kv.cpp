@@ -14,11 +14,11 @@ Invocation kv_operation(const char* f, const Json& key, const Json& value = null
   return {f, Json::array({key, value})};
 }
 
-void lin_kv_client(const Invocation& invocation, ClientPort& port, Done done) {
+void lin_kv_client(const Invocation& invocation, ClientPort& port, OnDone done) {
   const Json& key = invocation.value.at(0);
   const Json& value = invocation.value.at(1);
   if (invocation.f == "read") {
-    const Request read = {{{"type", "read"}, {"key", key}}, {"value"}, OnError::always_fail};
+    const ClientRequest read = {{{"type", "read"}, {"key", key}}, {"value"}, OnError::always_fail};
     return send_request(port, invocation, read, done, [done, key](const Json& reply) {
       done({OpType::ok, Json::array({key, reply["value"]})});
     });

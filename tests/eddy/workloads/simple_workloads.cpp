@@ -24,7 +24,7 @@ Workload make_echo(const WorkloadOptions&) {
   const auto next = [](int, Random& random) {
     return Invocation{"echo", fmt::format("Please echo {}", random.below(128))};
   };
-  const auto client = [](const Invocation& invocation, ClientPort& port, Done done) {
+  const auto client = [](const Invocation& invocation, ClientPort& port, OnDone done) {
     // As in Maelstrom, the value in the history is the whole reply.
     const auto on_reply = [done](const Json& reply) { done({OpType::ok, reply}); };
     Json body = {{"type", "echo"}, {"echo", invocation.value}};
@@ -36,7 +36,7 @@ Workload make_echo(const WorkloadOptions&) {
 
 Workload make_unique_ids(const WorkloadOptions&) {
   const auto next = [](int, Random&) { return Invocation{"generate"}; };
-  const auto client = [](const Invocation& invocation, ClientPort& port, Done done) {
+  const auto client = [](const Invocation& invocation, ClientPort& port, OnDone done) {
     send_request(port, invocation, {{{"type", "generate"}}, {"id"}}, done);
   };
   const auto probe = probe_after_faults({"generate"});
@@ -92,9 +92,9 @@ Json make_topology(const std::string& topology, const Strings& nodes) {
 
 /// Returns a client that sends `read` for reads. For other operations it sends `write`, with the
 /// operation's value in this field.
-Client read_write_client(const Request& read, const Request& write, const char* field) {
-  return [=](const Invocation& invocation, ClientPort& port, Done done) {
-    Request request = invocation.f == "read" ? read : write;
+Client read_write_client(const ClientRequest& read, const ClientRequest& write, const char* field) {
+  return [=](const Invocation& invocation, ClientPort& port, OnDone done) {
+    ClientRequest request = invocation.f == "read" ? read : write;
     if (invocation.f != "read") request.body[field] = invocation.value;
     send_request(port, invocation, request, done);
   };
@@ -115,7 +115,8 @@ auto mixed_generator(const char* write) {
 
 Workload make_broadcast(const WorkloadOptions& options) {
   const Json topology = make_topology(options.topology, options.nodes);
-  const Request read = {{{"type", "read"}}, {"messages", json_type::list}, OnError::always_fail};
+  const ClientRequest read = {
+      {{"type", "read"}}, {"messages", json_type::list}, OnError::always_fail};
   return {.next = mixed_generator("broadcast"),
           .client = read_write_client(read, {.body = {{"type", "broadcast"}}}, "message"),
           .setup = {{.body = {{"type", "topology"}, {"topology", topology}}}},

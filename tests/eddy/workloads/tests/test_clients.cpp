@@ -73,7 +73,7 @@ Completion end_of(const ClientOperation& operation, FakePort& port) {
 std::string schema_error(const char* reply, const ReplySchema& schema) {
   FakePort port;
   port.reply(Json::parse(reply));
-  const Request read[] = {{{{"type", "read"}}, schema}};
+  const ClientRequest read[] = {{{{"type", "read"}}, schema}};
   std::string found = "no callback";
   send_setup(port, read, [&](const auto& error) { found = error.value_or(""); });
   return found;
