@@ -87,9 +87,10 @@ void ProcessHost::resume() {
 void ProcessHost::deliver(const Message& message) {
   if (input_fd_ < 0) return;
   log_.on_message();
-  Json line = message;
-  line["id"] = message.id.value_or(0);  // some programs need the id, which Maelstrom adds
-  to_write_ += dump_json(line) + '\n';
+  // Some programs need the id, which Maelstrom adds.
+  const auto& [src, dest, body, id] = message;
+  to_write_ += dump_json({{"id", id.value_or(0)}, {"src", src}, {"dest", dest}, {"body", body}});
+  to_write_ += '\n';
   ++unwritten_lines_;
   const std::size_t waiting = to_write_.size() - written_;
   if (waiting > max_unread_input_bytes)
