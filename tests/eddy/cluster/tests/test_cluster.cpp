@@ -148,7 +148,7 @@ TEST_CASE("ten messages wait for a dead or paused node, and none for a crashed o
   };
   CHECK(received(&Cluster::kill, &Cluster::restart) == 10);
   CHECK(received(&Cluster::pause, &Cluster::resume) == 10);
-  CHECK(received(&Cluster::crash, &Cluster::restart) == 0);
+  CHECK(received(&Cluster::crash_stop, &Cluster::restart) == 0);
 }
 
 TEST_CASE("a request from the backlog has a lower id than init, and a reply may silence the node") {
