@@ -108,8 +108,7 @@ Strings Cluster::survivors() const {
 
 bool Cluster::all_are_up() const {
   return std::ranges::all_of(members_, [](const auto& member) {
-    return member.second.state == NodeState::replied || member.second.state == NodeState::up ||
-           member.second.is_crash_stopped;
+    return member.second.state >= NodeState::replied || member.second.is_crash_stopped;
   });
 }
 

@@ -62,7 +62,7 @@ class Cluster {
   Strings notes() const;
 
  private:
-  enum class NodeState {
+  enum class NodeState {  // in the order of a start
     dead,
     starting,      ///< has not received `init`
     initializing,  ///< has received it

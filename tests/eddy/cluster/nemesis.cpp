@@ -74,11 +74,10 @@ void Nemesis::toggle(ScheduledFault& fault) {
 }
 
 void TargetedNemesis::start(const FaultKinds& faults) {
-  std::uint64_t seed = seed_;
   for (const FaultKind kind : all_faults()) {
-    ++seed;
+    ++seed_;
     if (!contains(faults, kind) || fault_spec(kind).has(FaultSpec::permanent)) continue;
-    TargetedFault& fault = faults_.emplace_back(TargetedFault{fault_spec(kind), Random(seed)});
+    TargetedFault& fault = faults_.emplace_back(TargetedFault{fault_spec(kind), Random(seed_)});
     fault.max_novel_wait = 2 * static_cast<int>(fault.random.below(3)) * context_.interval;
     wait(fault);
   }

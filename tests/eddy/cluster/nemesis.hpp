@@ -88,7 +88,7 @@ class TargetedNemesis {
   Time draw_duration(TargetedFault& fault) const;
 
   FaultContext context_;
-  std::uint64_t seed_;
+  std::uint64_t seed_;  ///< each kind of fault gets the next one
   std::list<TargetedFault> faults_;
   std::map<std::string, double> activity_;  ///< messages sent to peers; older ones count less
   std::map<std::pair<std::string, std::string>, Time> last_sent_;  ///< by sender and type

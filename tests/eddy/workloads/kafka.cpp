@@ -121,8 +121,7 @@ class KafkaClient {
 
 /// Removes the key from `offsets` if its offset has been reached.
 void remove_reached(Offsets& offsets, const std::string& key, std::int64_t reached) {
-  const auto found = offsets.find(key);
-  if (found != offsets.end() && found->second <= reached) offsets.erase(found);
+  if (offsets.contains(key) && offsets[key] <= reached) offsets.erase(key);
 }
 
 Json keys_of(const Offsets& offsets) {
