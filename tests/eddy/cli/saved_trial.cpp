@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <csignal>
 #include <iostream>
 
 #include "tests/eddy/cli/commands.hpp"
@@ -161,7 +160,6 @@ class SavedTrial {
 }  // namespace
 
 int run_and_show(const Test& test, const SaveOptions& options) {
-  std::signal(SIGXFSZ, SIG_IGN);  // treat a file that grows too large like a full disk
   SavedTrial saved(test, options);
   const auto run = [&] {
     saved.run();
