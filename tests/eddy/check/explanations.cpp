@@ -48,9 +48,12 @@ std::vector<Explanation> all_findings(const History& history, const CheckResult&
   }
   if (all.empty()) return all;
   CheckResult causes;
-  for (const Op& op : history)
-    if (op.had_uncorrelated_reply())
-      causes.add("uncorrelated-reply", mention(op, op.error_text() + '.'));
+  for (const Op& op : history) {
+    const std::string text = op.error_text() + '.';
+    if (op.had_uncorrelated_reply()) causes.add("uncorrelated-reply", mention(op, text));
+    if (text.starts_with("`commit_offsets` was refused"))  // see the kafka client
+      causes.add("refused-commit", "the poll by " + client_of(op) + " does not count: " + text);
+  }
   add(causes_source, causes);
   if (const auto late = other_checks.find(late_replies_check);
       late != other_checks.end() && late->second.verdict() == Verdict::valid)

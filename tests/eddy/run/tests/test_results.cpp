@@ -172,6 +172,18 @@ TEST_CASE("a valid test says if nothing was judged at its end") {
   }
 }
 
+TEST_CASE("a poll whose commit was refused comes before messages that nobody polled") {
+  const auto json = [](const char* text) { return Json::parse(text); };
+  Script script;
+  script.invoke(0, "send", json(R"([["send","1",5]])")).ok(0, json(R"([["send","1",[0,5]]])"));
+  script.invoke(1, "poll", json(R"([["poll"]])")).fail(1);
+  Recorded test("kafka", script);
+  test.history.back().error = {"not-supported", "`commit_offsets` was refused: no"};
+  const std::vector<Explanation> found = test.check().explanations;
+  CHECK(found[0].kind == "refused-commit");
+  CHECK(found[1].kind == "unseen");
+}
+
 TEST_CASE("the rate counts operations that began in the main phase") {
   Recorded test("broadcast", Script().read(0, {}).fault("kill").read(0, {}).read(0, {}));
   test.history[5].phase = Phase::final;
