@@ -51,7 +51,7 @@ std::string schedule_command(const ExploredTest& test, const Schedule& schedule)
 /// Prints the deviations of a schedule, then saves and shows its trial. Returns the exit status.
 int show_schedule(const ExploredTest& test, const Schedule& schedule, const std::string& store) {
   // A separate process, because a node may crash or never return from a handler.
-  const JobResult job = run_job([&] { return run_schedule(test, schedule).deviations; });
+  const JobResult job = run_job([&] { return run_schedule(test, schedule).log.deviations; });
   std::cout << labeled_line("schedule", to_string(schedule));
   for (const std::string sentence : job.value) std::cout << "  - " << sentence << '\n';
   DriverLog log;

@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <cstring>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <thread>
 #include <utility>
@@ -136,13 +137,27 @@ void run_jobs(std::uint64_t count, std::uint64_t processes, const Job& job,
   Pool(count, processes, job, on_result).run(on_wait);
 }
 
-std::vector<JobResult> collect_jobs(std::uint64_t count, std::uint64_t processes, const Job& job) {
-  std::vector<JobResult> results(count);
+void run_jobs_in_order(std::uint64_t count, std::uint64_t processes, const Job& job,
+                       const OnResult& on_result) {
+  std::map<std::uint64_t, JobResult> early;
+  std::uint64_t next = 0;
   run_jobs(count, processes, job, [&](std::uint64_t number, const JobResult& result) {
-    results[number] = result;
+    early[number] = result;
+    for (; early.contains(next); ++next)
+      if (!on_result(next, early.extract(next).mapped())) return false;
     return true;
   });
-  return results;
+}
+
+JobResult run_job(const std::function<Json()>& job) {
+  JobResult only;
+  const auto keep = [&](std::uint64_t, const JobResult& result) {
+    only = result;
+    return true;
+  };
+  run_jobs(
+      1, 1, [&](std::uint64_t) { return job(); }, keep);
+  return only;
 }
 
 unsigned processor_count() {

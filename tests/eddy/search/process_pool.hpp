@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <vector>
 
 #include "tests/eddy/check/json.hpp"
 
@@ -29,13 +28,12 @@ void run_jobs(
     std::uint64_t count, std::uint64_t processes, const Job& job, const OnResult& on_result,
     const std::function<void()>& on_wait = [] {});
 
-/// Like run_jobs(), but returns all results, in the order of the jobs.
-std::vector<JobResult> collect_jobs(std::uint64_t count, std::uint64_t processes, const Job& job);
+/// Like run_jobs(), but calls `on_result` in the order of the jobs.
+void run_jobs_in_order(std::uint64_t count, std::uint64_t processes, const Job& job,
+                       const OnResult& on_result);
 
 /// Runs one job in a copy of this process.
-inline JobResult run_job(const std::function<Json()>& job) {
-  return collect_jobs(1, 1, [&](std::uint64_t) { return job(); })[0];
-}
+JobResult run_job(const std::function<Json()>& job);
 
 unsigned processor_count();
 

@@ -12,8 +12,8 @@ namespace eddy {
 
 // The pool's processes send their results as JSON.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ChoicePoint, number, state, offered)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredTrial, status, is_pruned, anomalies, notes, events,
-                                   choice_points)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DriverLog, events, choice_points)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredTrial, status, is_pruned, anomalies, notes, log)
 
 namespace {
 
@@ -25,7 +25,7 @@ constexpr std::uint64_t batch_size = 512;
 /// unless that is null. Returns false if the trial has reached a known state.
 bool expand(const Schedule& schedule, const ExploredTrial& trial, StateHashes& known,
             std::vector<Schedule>* next) {
-  for (const ChoicePoint& point : trial.choice_points) {
+  for (const ChoicePoint& point : trial.log.choice_points) {
     // If another trial of the same batch reached this state first, that trial covers what follows.
     if (!known.insert(point.state).second) return false;
     if (!next) continue;
@@ -48,23 +48,23 @@ void run_levels(const ExploredTest& test, const ExploreOptions& options, Explora
       const auto job = [&, first = level.run](std::uint64_t i) {
         return Json(run_schedule(test, schedules[first + i], &known));
       };
-      const std::uint64_t count = std::min(batch_size, level.total - level.run);
-      for (const auto& [value, error] : collect_jobs(count, options.processes, job)) {
+      const auto on_result = [&](std::uint64_t, const JobResult& result) {
         const Schedule& schedule = schedules[level.run++];
-        const ExploredTrial trial =
-            error.empty() ? value.get<ExploredTrial>() : ExploredTrial{{}, failed, error};
-        found.events += trial.events;
+        ExploredTrial trial = {.status = failed, .anomalies = result.error};
+        if (result.error.empty()) trial = result.value.get<ExploredTrial>();
+        found.events += trial.log.events;
         found.notes.insert(found.notes.end(), trial.notes.begin(), trial.notes.end());
-        if (trial.status == failed) {
-          found.failure = {test, schedule, trial.anomalies};
-          return;
-        }
+        if (trial.status == failed) found.failure = {test, schedule, trial.anomalies};
         level.inconclusive += trial.status == inconclusive;
-        level.pruned += !expand(schedule, trial, known, is_last ? nullptr : &next);
-      }
+        level.pruned +=
+            !found.failure && !expand(schedule, trial, known, is_last ? nullptr : &next);
+        return !found.failure;
+      };
+      const std::uint64_t count = std::min(batch_size, level.total - level.run);
+      run_jobs_in_order(count, options.processes, job, on_result);
       options.on_progress(fmt::format("deviations {}: {} of {} schedules run", level.deviations,
                                       level.run, level.total));
-      if (found.events > options.max_events) return;
+      if (found.failure || found.events > options.max_events) return;
     }
   }
 }
@@ -76,12 +76,12 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
   ExploredTrial explored;
   try {
     Trial trial;
-    run_trial(test, {.driver = make_driver(test, schedule, explored, known)}, trial);
+    run_trial(test, {.driver = make_driver(test, schedule, explored.log, known)}, trial);
     if (schedule.empty()) explored.notes = trial.node_notes;
     explored.status = trial.result.status();
     explored.anomalies = join(trial.result.anomalies(), ", ");
     if (explored.status != TrialResult::Status::failed &&
-        explored.deviations.size() < schedule.size())
+        explored.log.deviations.size() < schedule.size())
       throw UsageError("--schedule: the test has fewer choice points than " + to_string(schedule));
   } catch (const Pruned&) {
     explored.is_pruned = true;

@@ -13,7 +13,8 @@
 namespace eddy {
 
 /// The trial of one schedule, up to its end or to a known state.
-struct ExploredTrial : DriverLog {
+struct ExploredTrial {
+  DriverLog log = {};
   TrialResult::Status status = TrialResult::Status::passed;
   std::string anomalies;  ///< if it failed
   bool is_pruned = false;
@@ -52,7 +53,7 @@ struct Exploration : SearchResult {
   std::optional<FailingSchedule> failure;  ///< the first with the fewest deviations
   std::uint64_t events = 0;
 
-  /// Adds up a count of all levels, such as &Level::run.
+  /// Adds up a count of all levels, such as &DeviationLevel::run.
   std::uint64_t sum(std::uint64_t DeviationLevel::*count) const;
 };
 

@@ -41,7 +41,7 @@ ExploredTest resolved(const ExploredTest& changed) {
 bool all_pass(const ExploredTest& test, const Schedule& schedule, int left) {
   const ExploredTrial run = run_schedule(test, schedule);
   if (run.status == TrialResult::Status::failed) return false;
-  for (const ChoicePoint& point : run.choice_points) {
+  for (const ChoicePoint& point : run.log.choice_points) {
     for (const Deviation deviation : point.offered) {
       Schedule longer = schedule;
       longer.push_back({point.number, deviation});
