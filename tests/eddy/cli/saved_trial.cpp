@@ -1,8 +1,10 @@
 // Runs a trial for the user: saves its files, prints its results, and shrinks a failure.
 
 #include <fmt/format.h>
+#include <sys/mman.h>
 
 #include <iostream>
+#include <span>
 
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cluster/os.hpp"
@@ -23,6 +25,16 @@ void log_network_event(const TestOptions& options, const NetworkEvent& event, Ti
   const char* what = sent ? "send" : event.kind == NetworkEvent::Kind::lost ? "lost" : "recv";
   std::cerr << fmt::format("{:12.3f} ms {} #{} {}\n", glomers::to_ms(event.time - origin), what,
                            event.message_id, dump_json(event.message));
+}
+
+/// Returns a buffer for the last message that was delivered. Forked processes share it, so it
+/// survives a node that crashes the process of its trial.
+std::span<char> last_delivery() {
+  constexpr std::size_t size = 200;
+  static void* const memory =
+      mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANON, -1, 0);
+  if (memory == MAP_FAILED) throw_errno("mmap");
+  return {static_cast<char*>(memory), size};
 }
 
 /// A trial, and the directory that stores its files.
@@ -48,6 +60,10 @@ class SavedTrial {
     hooks.on_network_event = [&](const NetworkEvent& event) {
       log_.observe(event);
       log_network_event(test_.options, event, log_.messages().front().sent);
+      if (event.kind != NetworkEvent::Kind::received || log_.unrecorded_count() > 0) return;
+      const LoggedMessage& message = log_.messages()[event.message_id];
+      std::snprintf(last_delivery().data(), last_delivery().size(), "%s -> %s %s",
+                    message.src.c_str(), message.dest.c_str(), message.body.c_str());
     };
     hooks.node_log = {directory_error_ ? "" : (directory_ / "node-logs").string(),
                       test_.options.log_stderr};
@@ -168,9 +184,11 @@ int run_and_show(const Test& test, const SaveOptions& options) {
   if (!test.options.simulate) return run();
 
   // Use a separate process, because a simulated node may crash or never return from a handler.
+  std::ranges::copy("none", last_delivery().begin());
   const JobResult job = run_job(run);
   if (job.error.empty()) return job.value;
-  saved.set_error(std::runtime_error(job.error));
+  saved.set_error(
+      std::runtime_error(job.error + "\n  the last message delivered: " + last_delivery().data()));
   return saved.finish();
 }
 
