@@ -9,7 +9,12 @@ preset=${PRESET:-release}
 directory=build
 [[ $preset == release ]] || directory=build-$preset
 
+has_libfuzzer() {
+  echo 'extern "C" int LLVMFuzzerTestOneInput() { return 0; }' |
+    clang++ -fsanitize=fuzzer,address -x c++ - -o /dev/null 2>/dev/null
+}
 scripts/setup.sh
+[[ $preset != fuzz ]] || has_libfuzzer || scripts/setup.sh clang libclang-rt-dev lld
 # A directory that `cmake -B build` has configured keeps its generator and settings. One that was
 # configured without eddy gets it now.
 if [[ ! -e $directory/CTestTestfile.cmake ]]; then

@@ -8,16 +8,8 @@ cd "$(dirname "$0")/.."
 minutes=${1:-1}
 [[ $minutes =~ ^[1-9][0-9]*$ ]] || { sed -n '2,4s/^# //p' "$0" >&2 && exit 254; }
 
-has_libfuzzer() {
-  echo 'extern "C" int LLVMFuzzerTestOneInput() { return 0; }' |
-    clang++ -fsanitize=fuzzer,address -x c++ - -o /dev/null 2>/dev/null
-}
-scripts/setup.sh
-has_libfuzzer || scripts/setup.sh clang libclang-rt-dev lld
-
 targets=(history broadcast g_counter kafka_log txn_rw_register)
-CMAKE_GENERATOR=Ninja cmake --preset check -B build-fuzz -DCMAKE_CXX_COMPILER=clang++ -DGLOMERS_FUZZ=ON
-cmake --build build-fuzz --target "${targets[@]/#/fuzz_}"
+PRESET=fuzz scripts/build.sh "${targets[@]/#/fuzz_}"
 
 export ASAN_OPTIONS=malloc_context_size=2:quarantine_size_mb=16 # a quarter less time
 for target in "${targets[@]}"; do

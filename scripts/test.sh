@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test.sh [PRESET]: installs missing dependencies, builds, and runs all but the slow tests.
-# PRESET is release (the default) or check (sanitizers, and warnings as errors).
+# PRESET is release (the default), check (sanitizers and -Werror) or fuzz (the same with libFuzzer).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
