@@ -149,6 +149,23 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   CHECK(trials.size() <= 20);
 }
 
+TEST_CASE("a race between requests to a service is shrunk to a few operations on one node",
+          "[.slow]") {
+  if (!why_not_traced("/bin/sh").empty()) return;
+  TestOptions options = failing("kafka", "");
+  options.bin = PROGRAMS "/kafka_race.py";
+  options.node_arguments = {};
+  options.strict = true;
+  options.node_count = 3;
+  options.concurrency = "4n";
+  options.latency_ms = 5;
+  options.faults = {FaultKind::slow, FaultKind::reorder};
+  options.nemesis_interval_s = 1;
+  const Shrunk smallest = shrunk(options);
+  CHECK(smallest.operations <= 6);
+  CHECK(smallest.test.node_count == 1);
+}
+
 TEST_CASE("a process draws the same random numbers for an operation if others are removed") {
   if (!why_not_traced("/bin/sh").empty()) return;
   TestOptions options = failing("g-counter", "");
