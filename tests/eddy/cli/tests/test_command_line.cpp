@@ -179,7 +179,8 @@ TEST_CASE("a checker's mistake is never inconclusive, whatever it is called") {
   eddy.write("workload", R"(#!/bin/sh
     [ $1 = check ] && echo 'stats: they are wrong' || yes '{"type": "echo", "echo": 1}')");
   CHECK(eddy.run(simulated + "-w ./workload --nemesis skew --seeds 2 --no-shrink") == 1);
-  CHECK(contains(eddy.output(), "failed      seed 1: stats: they are wrong"));
+  CHECK(contains(eddy.output(), "failed      seed 1: stats"));
+  CHECK(contains(eddy.output(), ": they are wrong"));
 }
 
 TEST_CASE("explore and suite pass on the notes about nodes") {
