@@ -77,7 +77,7 @@ void Cluster::set_init_timeout(Member& member) {
   loop_.cancel(member.init_timeout);
   member.init_timeout = loop_.after(10s, [&member] {
     std::string hint = "does it flush its output, and end each message with a newline?";
-    if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1";
+    if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1, and src the node's own id";
     member.host->fail(fmt::format("did not reply to init within 10 s\n  ({})", hint),
                       member.wrong_reply);
   });
@@ -149,7 +149,8 @@ void Cluster::handle_output(Member& member, Message message) {
   }
   if (message.dest == init_client) {
     const Json* const in_reply_to = find_ptr(message.body, "in_reply_to");
-    if (in_reply_to && is_integer(*in_reply_to) && *in_reply_to == 1) {
+    if (in_reply_to && is_integer(*in_reply_to) && *in_reply_to == 1 &&
+        message.src == sender.id()) {
       member.state = NodeState::replied;
       member.initialized = loop_.now();
       loop_.cancel(member.init_timeout);

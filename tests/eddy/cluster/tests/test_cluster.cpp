@@ -99,6 +99,13 @@ TEST_CASE("a node that does not reply to init within ten seconds fails, with the
   CHECK(contains(wrong.failure(), "in_reply_to must be 1"));
 }
 
+TEST_CASE("a reply to init in the name of another node does not count") {
+  TwoNodes nodes(false);
+  nodes.run_for(1s);
+  nodes.n1->send({"n0", "c0", init_ok});
+  CHECK(contains(nodes.failure(), "src the node's own id"));
+}
+
 TEST_CASE("the time for init starts again after a pause") {
   TwoNodes nodes(false);
   nodes.loop.at(5s, [&] { nodes.cluster.pause("n1"); });
