@@ -19,6 +19,12 @@ Json value_of(const Op& op) {
   return op.value.size() > 1 ? op.value[1] : Json();
 }
 
+/// Whether the reply says that the key has no value.
+bool found_no_value(const Op& reply) {
+  if (reply.type == OpType::ok) return reply.f == "read" && value_of(reply).is_null();
+  return reply.type == OpType::fail && reply.f != "write" && reply.is_missing_key();
+}
+
 /// Checks the operations on one key.
 class KeyChecker {
  public:
@@ -69,12 +75,6 @@ class KeyChecker {
   LinearizabilityResult search(bool strict) {
     for (const auto& [op, partner] : ops_) add_operation(*op, partner, strict);
     return check_linearizability(operations_, values_.intern(nullptr));
-  }
-
-  /// Whether the reply says that the key has no value.
-  static bool found_no_value(const Op& reply) {
-    if (reply.type == OpType::ok) return reply.f == "read" && value_of(reply).is_null();
-    return reply.type == OpType::fail && reply.f != "write" && reply.is_missing_key();
   }
 
   /// Throws UncheckableHistory where Maelstrom's checker throws.
@@ -210,14 +210,16 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
   return result;
 }
 
-/// A key that was written must still exist. The linearizability check covers its value.
+/// A key that was written must still have a value. check_lin_kv() decides if it is the right one.
 void check_final_keys(const OperationsByPhase& history, CheckResult& result) {
   std::map<Json, const Op*> writes;  // by key: the first
   for (const auto& [invocation, completion] : history.main_phase)
     if (completion.f == "write") writes.emplace(completion.value[0], &completion);
-  for (const Op* read : history.failed) {
+  std::vector<const Op*> reads = history.failed;
+  for (const auto& [node, ops] : history.by_node) reads.insert(reads.end(), ops.begin(), ops.end());
+  for (const Op* read : reads) {
     const auto write = writes.find(read->value[0]);
-    if (read->is_missing_key() && write != writes.end())
+    if (found_no_value(*read) && write != writes.end())
       result.add(
           finding_kind::lost,
           Sentence("{} did not find key {} at the end, although {} had acknowledged it at {}.",

@@ -119,3 +119,9 @@ TEST_CASE("each survivor must answer final reads, and must know the keys of lin-
   CHECK(contains(test.judge(history), "did not find key 1"));
   CHECK(test.judge(history_of_survivors(history)) == "");
 }
+
+TEST_CASE("a written key of lin-kv is lost if a final read returns null") {
+  const CrashTest test = CrashTest("lin-kv").ok(0, "write", "[1,7]");
+  CHECK(CrashTest(test).finally("read", "[1,7]", "[1,null]").as_durable().starts_with("lost: "));
+  CHECK(CrashTest(test).finally("read", "[2,null]", "[2,null]").as_durable() == "");
+}
