@@ -140,8 +140,8 @@ CustomRequests read_requests(const Strings& command, std::size_t count) {
     try {
       add_request(line, requests);
     } catch (const std::exception& error) {
-      throw UsageError(fmt::format("`{}` printed line {}, {}: {}", name, number, abbreviate(line),
-                                   error.what()));
+      throw UsageError(fmt::format("`{}` printed non-blank line {}, {}: {}", name, number,
+                                   abbreviate(line), error.what()));
     }
     return requests.load.size() < count && number <= requests.load.size() + max_other_requests;
   });
@@ -153,7 +153,10 @@ CustomRequests read_requests(const Strings& command, std::size_t count) {
 
 /// Whether a field of a reply repeats that of the request, apart from filling in its nulls.
 bool repeats_request(const Json& asked, const Json& replied) {
-  if (!asked.is_array() || !replied.is_array()) return asked.is_null() || asked == replied;
+  if (!asked.is_structured()) return asked.is_null() || asked == replied;
+  if (asked.type() != replied.type()) return false;
+  for (const auto& field : asked.items())
+    if (asked.is_object() && !replied.contains(field.key())) return false;
   return std::equal(asked.begin(), asked.end(), replied.begin(), replied.end(), repeats_request);
 }
 

@@ -115,3 +115,10 @@ TEST_CASE("faults that could not take effect are refused") {
   CHECK(eddy.run("explore -w echo --script 'n0 echo 1; wait 5000; n0 echo 2'") == 254);
   CHECK(contains(eddy.output(), "longer --window"));
 }
+
+TEST_CASE("a value in a script for a custom workload must be an object") {
+  CommandLine eddy;
+  eddy.write("adds.sh", "#!/bin/sh\necho '{\"type\": \"add\"}'\n");
+  CHECK(eddy.run("explore -w ./adds.sh --bin " BUILD "/echo/echo --script 'n0 add 1'") == 254);
+  CHECK(contains(eddy.output(), "is not a JSON object"));
+}

@@ -93,6 +93,8 @@ ScriptedOperation parse_operation(const Test& test, const std::string& text, Tur
 
   const std::optional<Json> json = try_parse(trim(value).empty() ? "null" : value);
   require_usage(json.has_value(), fmt::format("the value in '{}' is not JSON", text));
+  require_usage(!test.spec->checker.is_custom || json->is_object() || json->is_null(),
+                fmt::format("the value in '{}' is not a JSON object", text));
   operation.invocation.value = *json;
   return operation;
 }

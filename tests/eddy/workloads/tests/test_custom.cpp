@@ -103,6 +103,18 @@ TEST_CASE("a reply may fill in the nulls of its request, but cannot rewrite it")
     CHECK(end_after(rewritten).error[0] == "malformed-reply");
 }
 
+TEST_CASE("a reply may fill in a null inside an object") {
+  const Client client = Program(R"(echo '{"type": "read"}')").make().client;
+  const auto outcome = [&](const char* keys) {
+    FakePort port;
+    port.reply({{"type", "get_ok"}, {"keys", Json::parse(keys)}});
+    return run(client, port, {"get", Json::parse(R"({"keys": {"a": null}})")}).type;
+  };
+  CHECK(outcome(R"({"a": 1})") == OpType::ok);
+  for (const char* rewritten : {R"({"b": 1})", R"({"a": 1, "b": 1})", "[1]"})
+    CHECK(outcome(rewritten) == OpType::info);
+}
+
 TEST_CASE("the load ends with the requests") {
   const auto workload = Program("echo '{\"type\": \"read\"}'").make();
   Random random(1);
@@ -114,7 +126,8 @@ TEST_CASE("a program that prints no requests is refused, with the reason") {
   CHECK(contains(error_of(""), "n0 n1` printed no requests"));
   CHECK(contains(error_of("echo oh dear >&2; exit 3"), "` exited with status 3:\noh dear"));
   CHECK(contains(error_of("kill -9 $$"), "` was ended by a signal: Killed"));
-  CHECK(contains(error_of("echo '{\"type\": \"read\"}'; echo oops"), "` printed line 2, oops: "));
+  CHECK(contains(error_of("echo '{\"type\": \"read\"}'; echo; echo oops"),
+                 "` printed non-blank line 2, oops: "));
   CHECK(contains(error_of("echo '{\"a\": 1}'"), "a request is an object with a `type`"));
   CHECK(contains(error_of("while :; do echo '{\"final\": {\"type\": \"read\"}}'; done"),
                  "no requests for the load in 10001 lines"));
