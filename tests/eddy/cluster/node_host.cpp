@@ -10,8 +10,9 @@
 namespace eddy {
 namespace {
 
-/// Whether the line is routine logging by Maelstrom's Go library.
+/// Whether the line is routine logging by Maelstrom's Go library: "2024/01/31 12:00:00 Sent {...".
 bool is_go_library_log(const std::string& line) {
+  if (line.size() < 8 || line[4] != '/' || line[7] != '/') return false;
   return contains(line, "Received {") || contains(line, "Sent {") ||
          (contains(line, " Node ") && line.ends_with(" initialized"));
 }
@@ -66,7 +67,7 @@ void NodeHost::fail(const std::string& cause, const std::string& line, FailureKi
   std::string text = cause;
   if (!line.empty()) text += "\n  offending output: " + escape_controls(abbreviate(line));
   if (log_lines.empty())
-    text += "\n  it wrote nothing to stderr";
+    text += "\n  it wrote no error to stderr";
   else
     text += (line.empty() ? "; it wrote to stderr: " : "\n  it wrote to stderr: ") +
             join(log_lines, "\n    ");

@@ -296,3 +296,9 @@ TEST_CASE("a reply that is late because of the network does not silence the node
   nodes.n1->send({"n1", "c1", {{"type", "echo_ok"}}});
   CHECK(nodes.cluster.violations().silenced.size() == 1);
 }
+
+TEST_CASE("a node's last words omit only the routine logging of the Go library") {
+  NodeLog node_log("n0", {});
+  node_log.write("2024/01/31 12:00:00 Received {c0 n0}\nReceived {}, expected init\n");
+  CHECK(node_log.last_lines() == std::deque<std::string>{"Received {}, expected init"});
+}

@@ -58,7 +58,7 @@ TEST_CASE("an application that cannot be installed is a failure with the reason"
   };
   InProcessHost host(loop, glomers::Random(1), make, "n0", {}, [](const Message&) {});
   CHECK_THROWS_WITH(host.start(),
-                    "node n0 did not start: no such file\n  it wrote nothing to stderr");
+                    "node n0 did not start: no such file\n  it wrote no error to stderr");
 }
 
 TEST_CASE("on a busy machine timers are late, until a message wakes the node") {

@@ -59,7 +59,7 @@ def handle(src, me, body):
 
 
 def try_to_handle(*message):
-    print("Received {...}", file=sys.stderr)  # as Maelstrom's Go library does
+    print("2024/01/31 12:00:00 Received {...}", file=sys.stderr)  # as Maelstrom's Go library does
     try:
         handle(*message)
     except KeyError:
