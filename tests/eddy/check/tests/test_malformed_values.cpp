@@ -45,7 +45,7 @@ TEST_CASE("a number that comes back as text is explained") {
       check_exchanges("txn-list-append", {{"txn", R"([["append",9,1]])", R"([["append",9,1]])"},
                                           {"txn", R"([["r",9,null]])", R"([["r",9,["1"]]])"}});
   CHECK(contains(first_finding(lists),
-                 "a list from key 9 has \"1\", which no completed transaction"));
+                 "the history has \"1\" for key 9, but no completed transaction"));
 }
 
 TEST_CASE("an offset that comes after its message is explained") {

@@ -152,3 +152,9 @@ TEST_CASE("values that are no transactions are refused") {
     CHECK_THROWS_AS(check(find_checker("txn-rw-register"), history), HistoryError);
   }
 }
+
+TEST_CASE("as in Elle, a key's only append cannot be checked while it is in flight") {
+  const CheckResult result = check_script("0 invoke append x 1", "serializable");
+  CHECK(result.verdict() == Verdict::unknown);
+  CHECK(contains(first_finding(result), "the history has 1 for key"));
+}

@@ -68,7 +68,7 @@ class ListChecker {
         List& longest = longest_[history_.key_number(micro_op.version)];
         if (micro_op.elements.size() >= longest.size()) longest = micro_op.elements;
       }
-    // If nobody read a key that has only one append, Elle assumes that this is the whole list.
+    // If a key has one append and no read returned an element, Elle takes it for the whole list.
     std::vector<List> elements(history.keys.size());
     for (int version = 0; version < std::ssize(history.versions); ++version)
       if (!history.is_initial(version)) elements[history.key_number(version)].push_back(version);
@@ -130,8 +130,8 @@ class ListChecker {
         if (writer == writers.end())
           throw UncheckableHistory(
               "no-writer-of-element",
-              Sentence("a list from key {} has {}, which no completed transaction appended",
-                       history_.key_of(element), history_.value_of(element)));
+              Sentence("the history has {} for key {}, but no completed transaction appended it",
+                       history_.value_of(element), history_.key_of(element)));
         if (writer->second->failed()) dirty = element;
         if (dirty < 0 || !writer->second->ok()) continue;
         result_.add("dirty-update",
