@@ -90,7 +90,7 @@ int explore_command(const Arguments& args) {
   TestOptions options = explore_defaults();
   options.workload = "";  // required
   ExploreOptions limits = {.processes = processor_count()};
-  double window_ms = 5000, fault_duration_ms = 1000;
+  int window_ms = 5000, fault_duration_ms = 1000;
   std::uint64_t operations = 3;
   std::string script, schedule, store = "store";
   const std::vector<Flag> shared =
@@ -119,7 +119,7 @@ int explore_command(const Arguments& args) {
                 "--schedule cannot be combined with --deviations");
   require_usage(options.node_count > 1 || !options.has_fault(FaultKind::partition),
                 "--nemesis partition cannot take effect with a single node");
-  options.time_limit_s = window_ms / 1000;
+  options.time_limit_s = window_ms / 1000.0;
   options.node_arguments = args.node_args;
   ExploredTest test = {finish_options(options, given), {}, glomers::from_ms(fault_duration_ms)};
   test.script = script.empty() ? generate_script(test, operations) : parse_script(test, script);

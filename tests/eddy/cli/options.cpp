@@ -128,8 +128,8 @@ std::string command_line(TestOptions options, const std::string& command, TestOp
   if (!options.has_fault(FaultKind::loss)) options.p_loss = defaults.p_loss;
   if (!options.has_fault(FaultKind::duplicate)) options.p_duplicate = defaults.p_duplicate;
   if (!options.node_names.empty()) {
-    options.node_names.resize(static_cast<std::size_t>(options.node_count));
-    options.node_count = defaults.node_count;  // --node-count would override the names
+    options.node_names = resolve(options).nodes;  // shrinking may have changed their number
+    options.node_count = defaults.node_count;     // --node-count would override the names
   }
   const std::vector<Flag> flags = test_flags(options), usual = test_flags(defaults);
   for (std::size_t i = 0; i < flags.size(); ++i) {

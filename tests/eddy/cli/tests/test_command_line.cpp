@@ -153,6 +153,8 @@ TEST_CASE("a damaged results.json is named") {
       CHECK_FALSE(contains(eddy.output(), "directory of one test"));
     }
   }
+  eddy.write("store/latest/results.json", R"({"explanations": [{}]})");
+  CHECK(eddy.run("report") == 0);
   CHECK(eddy.run("report store") == 254);
   CHECK(contains(eddy.output(), "store is not the directory of one test"));
 }

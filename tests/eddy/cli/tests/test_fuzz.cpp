@@ -114,6 +114,7 @@ TEST_CASE("faults that could not take effect are refused") {
   CHECK(eddy.run("fuzz -w echo --seeds 1 --node-count 1 --nemesis partition") == 254);
   CHECK(eddy.run("explore -w echo --script 'n0 echo 1; wait 5000; n0 echo 2'") == 254);
   CHECK(contains(eddy.output(), "longer --window"));
+  CHECK(eddy.run("explore -w echo --long-fault 1.5") == 254);  // `again` prints whole milliseconds
 }
 
 TEST_CASE("a value in a script for a custom workload must be an object") {

@@ -124,3 +124,10 @@ TEST_CASE("the command that repeats a test leaves out defaults") {
         " test -w echo --seed 9 --simulate --node-count 3 --rate 0.5 --nemesis partition,kill "
         "-- --flag 'it'\\''s'");
 }
+
+TEST_CASE("the command line names every node if the test names some") {
+  TestOptions options;
+  options.node_names = {"a"};
+  options.node_count = 2;
+  CHECK(contains(command_line(options), "--nodes a,n1"));
+}
