@@ -51,7 +51,7 @@ std::vector<Explanation> all_findings(const History& history, const CheckResult&
   for (const Op& op : history) {
     const std::string text = op.error_text() + '.';
     if (op.had_uncorrelated_reply()) causes.add("uncorrelated-reply", mention(op, text));
-    if (text.starts_with("`commit_offsets` was refused"))  // see the kafka client
+    if (text.starts_with(refused_commit))
       causes.add("refused-commit", "the poll by " + client_of(op) + " does not count: " + text);
   }
   add(causes_source, causes);

@@ -48,8 +48,8 @@ Invocation poll_invocation() {
 /// Rewords the error of a poll to say that it came from the poll's commit.
 Completion blame_commit(Completion failed) {
   if (!failed.error.is_array()) return failed;
-  const char* const what = failed.error[0] == malformed_reply ? ": " : " was refused: ";
-  failed.error[1] = "`commit_offsets`" + (what + failed.error[1].get<std::string>());
+  const char* start = failed.error[0] == malformed_reply ? "`commit_offsets`: " : refused_commit;
+  failed.error[1] = start + failed.error[1].get<std::string>();
   return failed;
 }
 
