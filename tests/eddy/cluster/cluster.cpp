@@ -148,9 +148,8 @@ void Cluster::handle_output(Member& member, Message message) {
     return;
   }
   if (message.dest == init_client) {
-    const Json* const in_reply_to = find_ptr(message.body, "in_reply_to");
-    if (in_reply_to && is_integer(*in_reply_to) && *in_reply_to == 1 &&
-        message.src == sender.id()) {
+    const Json* const request_id = find_ptr(message.body, "in_reply_to");
+    if (message.src == sender.id() && request_id && is_integer(*request_id) && *request_id == 1) {
       member.state = NodeState::replied;
       member.initialized = loop_.now();
       loop_.cancel(member.init_timeout);

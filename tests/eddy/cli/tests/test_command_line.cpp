@@ -36,6 +36,7 @@ TEST_CASE("the exit status of a test is the verdict") {
   CHECK(eddy.run(simulated + "-w echo") == 0);
   CHECK(eddy.run(simulated + "-w echo --rate 50 -- --bug wrong-echo") == 1);
   CHECK(eddy.run(simulated + "-w broadcast --rate 0") == 2);
+  CHECK(eddy.run(simulated + "-w echo --seeds 1 -- --bug unknown-destination") == 255);
   CHECK(eddy.run(simulated + "-w echo -- --bug unknown-destination") == 255);
   CHECK(contains(eddy.output(), "unknown `dest`: 'n99'"));
 }
