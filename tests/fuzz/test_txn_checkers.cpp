@@ -12,7 +12,7 @@
 
 #include "glomers/random.hpp"
 #include "tests/catch.hpp"
-#include "tests/eddy/check/txn/anomalies.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 
 using namespace eddy;

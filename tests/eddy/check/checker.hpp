@@ -99,6 +99,15 @@ void require_workload(const Checker& checker, const History& history);
 /// checker fails. Throws HistoryError if the history is malformed.
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options = {});
 
+/// Returns the history as CrashTolerance::survivors sees it: an operation that succeeded on a node
+/// that later crashed has an unknown outcome.
+History history_of_survivors(History history);
+
+/// Checks that acknowledged data survived the crashes. Maelstrom's checkers cannot do this, because
+/// they do not compare the final reads of different nodes. Each node that received final operations
+/// must also complete one. Requires Op::phase.
+CheckResult check_crash_tolerance(const Checker& checker, const History& history);
+
 /// Clojure's `compare`, which Maelstrom's checkers sort by. Returns a negative number, 0 or a
 /// positive number. Null comes first, numbers are ordered by value (1 equals 1.0), and lists by
 /// length and then by element. Throws UncheckableHistory for objects or mixed types.

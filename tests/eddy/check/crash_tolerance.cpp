@@ -1,8 +1,9 @@
-#include "tests/eddy/check/crash_tolerance.hpp"
+// Checks the guarantees of glomers::CrashTolerance.
 
 #include <map>
 #include <set>
 
+#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/faults.hpp"
 
 namespace eddy {

@@ -5,16 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "glomers/time.hpp"
 #include "tests/eddy/check/json.hpp"
 
 // A history records the invocation and the completion of each operation, as in Jepsen.
 
 namespace eddy {
-
-using glomers::Time;
-using std::chrono_literals::operator""s;
-using std::chrono_literals::operator""ms;
 
 enum class OpType { invoke, ok, fail, info };
 

@@ -18,6 +18,7 @@
 namespace eddy {
 
 using glomers::Json;
+using glomers::Message;
 
 /// Returns the field, or nullptr if `json` is not an object or has no such field.
 template <class J>

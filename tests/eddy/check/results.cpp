@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "tests/eddy/check/crash_tolerance.hpp"
-
 namespace eddy {
 namespace {
 

@@ -9,10 +9,18 @@
 #include <string_view>
 #include <vector>
 
-// Helpers for strings and vectors, which all parts of eddy use.
+#include "glomers/random.hpp"
+#include "glomers/time.hpp"
+
+// The basic types, and helpers for strings and vectors, which all parts of eddy use.
 
 namespace eddy {
 
+using glomers::Random;
+using glomers::Time;
+using std::chrono_literals::operator""s;
+using std::chrono_literals::operator""ms;
+using std::chrono_literals::operator""us;
 using Strings = std::vector<std::string>;
 
 inline bool contains(const std::string& text, const std::string& part) {

@@ -7,14 +7,11 @@
 #include <utility>
 
 #include "glomers/time.hpp"
+#include "tests/eddy/check/text.hpp"
 
 namespace eddy {
 
-using glomers::Time;
 using glomers::TimerId;
-using std::chrono_literals::operator""s;
-using std::chrono_literals::operator""ms;
-using std::chrono_literals::operator""us;
 
 /// Everything in a test happens in callbacks of one EventLoop, which runs them one at a time.
 class EventLoop {

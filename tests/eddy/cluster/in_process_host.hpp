@@ -8,8 +8,8 @@
 
 #include "glomers/node.hpp"
 #include "glomers/program.hpp"
+#include "tests/eddy/cluster/network.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
-#include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
 

@@ -4,12 +4,9 @@
 
 #include <algorithm>
 
-#include "glomers/random.hpp"
+#include "tests/eddy/check/text.hpp"
 
 namespace eddy {
-
-using glomers::Random;
-using glomers::Time;
 
 /// Draws from the exponential distribution with mean 1. Uses von Neumann's method, which only
 /// compares numbers, because the last bits of std::log() differ between platforms.

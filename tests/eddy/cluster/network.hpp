@@ -14,7 +14,6 @@
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/latency.hpp"
-#include "tests/eddy/cluster/scheduler.hpp"
 
 namespace eddy {
 
@@ -75,6 +74,26 @@ struct LinkFaults {
   void remove_cut(const std::set<Link>& links) {
     for (const Link& link : links) cut.erase(cut.find(link));
   }
+};
+
+/// Lets the explorer control the order of events. The network calls it around each delivery, and an
+/// in-process host around a node's timers.
+class Scheduler {
+ public:
+  /// The fate of a message that its receiver is ready to handle.
+  enum class Action { deliver, drop, duplicate, defer };
+
+  virtual ~Scheduler() = default;
+
+  /// Called when a receiver takes the message from its queue. before_delivery() follows later.
+  virtual void on_dequeue(const Message& message) = 0;
+  /// A deferred message waits for Network::release_deferred(), and skips after_delivery().
+  virtual Action before_delivery(const Message& message, bool involves_client) = 0;
+  virtual void after_delivery(const Message& message) = 0;
+
+  /// Called when a node's timers are due. They do not run if it returns false.
+  virtual bool before_timers(const std::string& node) = 0;
+  virtual void after_timers(const std::string& node) = 0;
 };
 
 /// Maelstrom's network. Each receiver handles one message at a time, from a queue sorted by time.

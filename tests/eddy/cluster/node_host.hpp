@@ -11,14 +11,11 @@
 #include <string>
 #include <string_view>
 
-#include "glomers/message.hpp"
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
 #include "tests/eddy/cluster/latency.hpp"
 
 namespace eddy {
-
-using glomers::Message;
 
 /// The failures that diagnosis and shrinking treat specially.
 enum class FailureKind { death, endless_computation, flood, other };

@@ -14,12 +14,9 @@
 #include <stdexcept>
 #include <string>
 
-#include "glomers/time.hpp"
 #include "tests/eddy/check/text.hpp"
 
 namespace eddy {
-
-using glomers::Time;
 
 /// Throws std::system_error for the system call that has just failed.
 [[noreturn]] void throw_errno(const std::string& what);

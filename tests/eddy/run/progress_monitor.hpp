@@ -25,7 +25,7 @@ class ProgressMonitor {
 
   void poll() { sample(last_receiver_, "is busy"); }
 
-  void on_delivery(const glomers::Message& message) {
+  void on_delivery(const Message& message) {
     poll();
     last_receiver_ = message.dest;
     last_types_[message.dest] = type_of(message.body);

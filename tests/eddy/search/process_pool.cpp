@@ -16,7 +16,7 @@
 #include <utility>
 
 #include "tests/eddy/cluster/os.hpp"
-#include "tests/eddy/workloads/usage_error.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 namespace {

@@ -1,6 +1,5 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/checker.hpp"
-#include "tests/eddy/check/crash_tolerance.hpp"
 #include "tests/eddy/check/tests/test_findings.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"

@@ -1,4 +1,4 @@
-#include "tests/eddy/check/txn/anomalies.hpp"
+// The consistency models, and the anomalies that registers and lists have in common.
 
 #include <algorithm>
 #include <map>
@@ -6,6 +6,8 @@
 #include <stdexcept>
 #include <tuple>
 #include <utility>
+
+#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {

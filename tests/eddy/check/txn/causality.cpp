@@ -13,7 +13,7 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/txn/anomalies.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {

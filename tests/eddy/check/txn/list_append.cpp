@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "tests/eddy/check/txn/anomalies.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "tests/eddy/check/propagation.hpp"
-#include "tests/eddy/check/txn/anomalies.hpp"
+#include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <sstream>
 
-#include "tests/eddy/workloads/usage_error.hpp"
+#include "tests/eddy/workloads/workload.hpp"
 
 namespace eddy {
 namespace {
