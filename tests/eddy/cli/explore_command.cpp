@@ -15,8 +15,7 @@ namespace eddy {
 namespace {
 
 std::string verdict_line(const Exploration& found) {
-  const std::uint64_t run = found.sum(&DeviationLevel::run);
-  const std::uint64_t inconclusive = found.sum(&DeviationLevel::inconclusive);
+  const std::uint64_t run = found.run, inconclusive = found.inconclusive;
   if (found.failure) return labeled_line("fails", "schedule {}: {}", run, found.failure->anomalies);
   if (found.interrupted) return labeled_line("interrupted", "after {} schedules; none failed", run);
   if (found.levels[0].inconclusive > 0)

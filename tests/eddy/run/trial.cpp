@@ -183,10 +183,15 @@ bool TrialResult::fails_like(const TrialResult& other) const {
   return verdict == other.verdict && first_anomaly() == other.first_anomaly();
 }
 
+std::vector<const Op*> main_invocations(const Trial& trial) {
+  std::vector<const Op*> invocations;
+  for (const Op& op : trial.history)
+    if (op.type == OpType::invoke && op.phase == Phase::main) invocations.push_back(&op);
+  return invocations;
+}
+
 double Trial::rate() const {
-  double invoked = 0;
-  for (const Op& op : history)
-    if (op.type == OpType::invoke && op.phase == Phase::main) ++invoked;
+  const auto invoked = static_cast<double>(main_invocations(*this).size());
   return 1000 * invoked / glomers::to_ms(main_phase_duration);
 }
 

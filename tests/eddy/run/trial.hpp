@@ -68,6 +68,8 @@ struct Trial {
   std::set<std::int64_t> mentioned_ops() const;
 };
 
+std::vector<const Op*> main_invocations(const Trial& trial);
+
 /// How often each fault was injected while there were nodes or traffic for it to act on.
 using FaultCounts = std::map<FaultKind, std::uint64_t>;
 FaultCounts count_effective_faults(const Trial& trial);

@@ -52,10 +52,12 @@ void run_levels(const ExploredTest& test, const ExploreOptions& options, Explora
         const Schedule& schedule = schedules[level.run++];
         ExploredTrial trial = {.status = failed, .anomalies = result.error};
         if (result.error.empty()) trial = result.value.get<ExploredTrial>();
+        ++found.run;
         found.events += trial.log.events;
         found.notes.insert(found.notes.end(), trial.notes.begin(), trial.notes.end());
         if (trial.status == failed) found.failure = {test, schedule, trial.anomalies};
         level.inconclusive += trial.status == inconclusive;
+        found.inconclusive += trial.status == inconclusive;
         level.pruned +=
             !found.failure && !expand(schedule, trial, known, is_last ? nullptr : &next);
         return !found.failure;
@@ -89,12 +91,6 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
   return explored;
 }
 
-std::uint64_t Exploration::sum(std::uint64_t DeviationLevel::*count) const {
-  std::uint64_t total = 0;
-  for (const DeviationLevel& level : levels) total += level.*count;
-  return total;
-}
-
 Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
   Exploration found;
   found.notes = option_notes(test);
@@ -103,9 +99,8 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
   } catch (const Interrupted&) {
     found.interrupted = true;
   }
-  const std::uint64_t run = found.sum(&DeviationLevel::run);
-  const std::uint64_t inconclusive = found.sum(&DeviationLevel::inconclusive);
-  const bool is_enough = is_conclusive(SearchKind::exploration, run - inconclusive, inconclusive);
+  const std::uint64_t passed = found.run - found.inconclusive;
+  const bool is_enough = is_conclusive(SearchKind::exploration, passed, found.inconclusive);
   if (!is_enough || found.levels[0].inconclusive > 0) found.verdict = Verdict::unknown;
   if (found.failure) found.verdict = Verdict::invalid;
   return found;

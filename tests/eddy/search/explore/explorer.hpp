@@ -52,9 +52,8 @@ struct Exploration : SearchResult {
   std::vector<DeviationLevel> levels;
   std::optional<FailingSchedule> failure;  ///< the first with the fewest deviations
   std::uint64_t events = 0;
-
-  /// Adds up a count of all levels, such as &DeviationLevel::run.
-  std::uint64_t sum(std::uint64_t DeviationLevel::*count) const;
+  std::uint64_t run = 0;  ///< schedules of all levels
+  std::uint64_t inconclusive = 0;
 };
 
 /// Runs all schedules without deviations, then with one, and so on, until one fails. Of those that

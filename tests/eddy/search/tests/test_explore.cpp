@@ -97,8 +97,8 @@ TEST_CASE("the result does not depend on the number of processes") {
   const Exploration one = explore(test, {.processes = 1});
   const Exploration three = explore(test, {.processes = 3});
   CHECK(!one.failure);
-  CHECK(one.sum(&DeviationLevel::run) > 10);
-  CHECK(one.sum(&DeviationLevel::run) == three.sum(&DeviationLevel::run));
+  CHECK(one.run > 10);
+  CHECK(one.run == three.run);
   CHECK(one.events == three.events);
 }
 
@@ -165,7 +165,7 @@ TEST_CASE("programs in any language are explored") {
   test = resolved(test);
   const Exploration passes = explore(test, {.deviations = 1, .processes = 2});
   CHECK(!passes.failure);
-  CHECK(passes.sum(&DeviationLevel::run) > 5);
+  CHECK(passes.run > 5);
   test.options.node_arguments = {"sends-once"};
   const Exploration fails = explore(test, {.deviations = 1});
   REQUIRE(fails.failure);
@@ -174,7 +174,7 @@ TEST_CASE("programs in any language are explored") {
 
 TEST_CASE("an exploration ends after so many events") {
   const ExploredTest test = tiny("broadcast", "n0 broadcast 1", 2, {"loss", "reorder"});
-  CHECK(explore(test, {.max_events = 1}).sum(&DeviationLevel::run) == 1);
+  CHECK(explore(test, {.max_events = 1}).run == 1);
 }
 
 TEST_CASE("schedules that are skipped as equivalent would pass", "[.slow]") {
