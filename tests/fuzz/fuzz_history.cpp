@@ -5,7 +5,6 @@
 
 #include "glomers/ensure.hpp"
 #include "tests/eddy/check/history.hpp"
-#include "tests/eddy/check/edn.hpp"
 
 using namespace eddy;
 

@@ -1,8 +1,10 @@
-#include "tests/eddy/check/edn.hpp"
+// Reads the files that Maelstrom writes in EDN, Clojure's data format.
 
 #include <algorithm>
 #include <cctype>
 #include <utility>
+
+#include "tests/eddy/check/history.hpp"
 
 namespace eddy {
 namespace {

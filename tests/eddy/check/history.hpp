@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tests/eddy/check/json.hpp"
@@ -80,6 +81,17 @@ Op op_from_json(const Json& json);
 /// Converts between a history and the text of history.jsonl. read_history() throws HistoryError.
 History read_history(const std::string& jsonl);
 std::string to_jsonl(const History& history);
+
+/// Reads an EDN value, such as Maelstrom's results.edn, as JSON. Keywords and symbols become
+/// strings, without their leading colon and trailing question mark. All map keys become strings.
+/// Lists, vectors and sets become arrays. Tags are dropped. Throws HistoryError.
+Json read_edn(std::string_view text);
+
+/// Whether the text of a history is Maelstrom's history.edn rather than JSON.
+bool is_edn_history(std::string_view text);
+
+/// Converts history.edn to history.jsonl, adding missing indices. Throws HistoryError.
+std::string edn_to_jsonl(std::string_view edn_history);
 
 struct OpAndPartner {
   const Op& op;

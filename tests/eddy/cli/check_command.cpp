@@ -6,10 +6,8 @@
 #include <fstream>
 #include <iostream>
 
-#include "tests/eddy/check/edn.hpp"
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cli/commands.hpp"
-#include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/terminal.hpp"
 

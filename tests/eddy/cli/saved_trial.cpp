@@ -9,7 +9,6 @@
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/diagnosis.hpp"
-#include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/search/process_pool.hpp"

@@ -15,7 +15,6 @@
 #include "tests/eddy/cli/suite_rules.hpp"
 #include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/os.hpp"
-#include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/search/process_pool.hpp"

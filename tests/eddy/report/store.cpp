@@ -11,7 +11,7 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "tests/eddy/check/edn.hpp"
+#include "tests/eddy/check/history.hpp"
 
 namespace eddy {
 namespace {

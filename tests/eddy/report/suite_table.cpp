@@ -4,7 +4,6 @@
 
 #include <ctime>
 
-#include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 
 namespace eddy {

@@ -1,5 +1,4 @@
 #include "tests/catch.hpp"
-#include "tests/eddy/check/edn.hpp"
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/check/text.hpp"
 

@@ -7,7 +7,6 @@
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/report/diagnosis.hpp"
-#include "tests/eddy/report/report.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/suite_table.hpp"
 
