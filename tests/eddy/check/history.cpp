@@ -1,7 +1,6 @@
 #include "tests/eddy/check/history.hpp"
 
 #include <algorithm>
-#include <sstream>
 #include <unordered_map>
 
 namespace eddy {
@@ -93,8 +92,7 @@ Op op_from_json(const Json& json) {
 
 History read_history(const std::string& jsonl) {
   History history;
-  std::istringstream lines(jsonl);
-  for (std::string text; std::getline(lines, text);) {
+  for (const std::string& text : split(jsonl, '\n')) {
     try {
       history.push_back(op_from_json(parse_json(text)));
     } catch (const std::runtime_error& error) {  // JsonError or HistoryError

@@ -106,8 +106,7 @@ std::string time_stamp() {
   const std::time_t seconds = std::chrono::system_clock::to_time_t(now);
   char stamp[32];
   std::strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%S", std::localtime(&seconds));
-  return fmt::format("{}.{:03}", stamp,
-                     now.time_since_epoch() / std::chrono::milliseconds(1) % 1000);
+  return fmt::format("{}.{:03}", stamp, now.time_since_epoch() / 1ms % 1000);
 }
 
 }  // namespace

@@ -42,10 +42,9 @@ class ProgressLine {
 
   /// May be called often: it limits its own rate.
   void show(const std::string& text) {
-    using std::chrono::seconds;
     const bool terminal = isatty(STDERR_FILENO) != 0;
     const auto now = Clock::now();
-    if (now - started_ < seconds(2) || now - shown_ < seconds(terminal ? 1 : 5)) return;
+    if (now - started_ < 2s || now - shown_ < (terminal ? 1s : 5s)) return;
     shown_ = now;
     std::fprintf(stderr, terminal ? "\r\033[K%s" : "%s\n", text.c_str());
     is_open_ = terminal;
