@@ -36,9 +36,9 @@ struct NetworkInfo {
 
 /// The operations of a test with crashes, grouped for Checker::check_final_state.
 struct OperationsByPhase {
-  std::vector<Operation> main_phase;  ///< its successful operations, by completion
-  std::map<std::string, std::vector<const Op*>> by_node;  ///< successful final operations
-  std::vector<const Op*> failed;                          ///< unsuccessful final operations
+  std::vector<Operation> main_phase;  ///< successful operations, in order of completion
+  std::map<std::string, std::vector<const Op*>> final_ok_by_node;
+  std::vector<const Op*> final_failed;  ///< including those with an unknown outcome
 };
 
 /// An element that an operation added to, or read from, the set, log or list of a key.

@@ -172,9 +172,9 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
 
 /// The final reads of a counter must be equal.
 void check_final_sums(const OperationsByPhase& history, CheckResult& result) {
-  for (const auto& [node, ops] : history.by_node) {
+  for (const auto& [node, ops] : history.final_ok_by_node) {
     const Op& read = *ops.back();
-    const Op& first = *history.by_node.begin()->second.back();
+    const Op& first = *history.final_ok_by_node.begin()->second.back();
     if (read.value != first.value)
       result.add("diverged", Sentence("{} read {} at the end, but {} read {}.", client_of(read),
                                       read.value, client_of(first), first.value));
@@ -188,7 +188,7 @@ void check_final_growing_sums(const OperationsByPhase& history, CheckResult& res
   for (const auto& [invocation, completion] : history.main_phase)
     if (completion.f == "read" && (!highest || completion.value > highest->value))
       highest = &completion;
-  for (const auto& [node, ops] : history.by_node)
+  for (const auto& [node, ops] : history.final_ok_by_node)
     if (const Op& read = *ops.back(); highest && read.value < highest->value)
       result.add(finding_kind::lost,
                  Sentence("{} read {} at the end, although {} had read {} at {}.", client_of(read),

@@ -24,7 +24,7 @@ void check_final_elements(const Checker& checker, const OperationsByPhase& histo
       if (collection.elements.intern(element) == collection.proofs.size())
         collection.proofs.emplace_back(&completion, was_read);
     }
-  for (const auto& [node, ops] : history.by_node) {
+  for (const auto& [node, ops] : history.final_ok_by_node) {
     std::map<Json, std::set<std::size_t>> found;  // by key
     for (const Op* op : ops)
       for (const auto& [key, element, was_read] : checker.elements_of(*op))
@@ -67,24 +67,24 @@ History history_of_survivors(History history) {
 }
 
 CheckResult check_crash_tolerance(const Checker& checker, const History& history) {
-  OperationsByPhase crashes;
+  OperationsByPhase operations;
   for (const Operation& op : completed_operations(history)) {
     const Op& completion = op.completion;
     if (op.invocation.phase == Phase::main) {
-      if (completion.type == OpType::ok) crashes.main_phase.push_back(op);
+      if (completion.type == OpType::ok) operations.main_phase.push_back(op);
     } else if (!contains(checker.client_operations, completion.f)) {
       if (completion.type == OpType::ok)
-        crashes.by_node[completion.node].push_back(&completion);
+        operations.final_ok_by_node[completion.node].push_back(&completion);
       else
-        crashes.failed.push_back(&completion);
+        operations.final_failed.push_back(&completion);
     }
   }
   CheckResult result;
-  if (checker.elements_of) check_final_elements(checker, crashes, result);
-  if (checker.check_final_state) checker.check_final_state(crashes, result);
+  if (checker.elements_of) check_final_elements(checker, operations, result);
+  if (checker.check_final_state) checker.check_final_state(operations, result);
   if (result.verdict() != Verdict::valid) return result;
-  for (const Op* op : crashes.failed) {
-    if (!op->is_missing_key() && !crashes.by_node.contains(op->node))
+  for (const Op* op : operations.final_failed) {
+    if (!op->is_missing_key() && !operations.final_ok_by_node.contains(op->node))
       result.add(
           "survivor-unavailable",
           Sentence("{} survived, but completed no final operation: the `{}` by {} ended with {}.",

@@ -19,8 +19,8 @@ struct IdOrder {
 /// Ids that were generated more than once, with the operations that returned them.
 using Duplicates = std::map<Json, Ops, IdOrder>;
 
-/// Returns [least, greatest]. As in Maelstrom's checker, each id must be comparable with the two,
-/// even if it is one of them. Throws UncheckableHistory.
+/// Returns [least, greatest]. Like Maelstrom's checker, throws UncheckableHistory if an id cannot
+/// be compared with the least or greatest so far, even if that is the id itself.
 Json range_of(const Ops& generated) {
   Json least;
   Json greatest;

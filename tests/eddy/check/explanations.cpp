@@ -52,7 +52,7 @@ std::vector<Explanation> all_findings(const History& history, const CheckResult&
     const std::string text = op.error_text() + '.';
     if (op.had_uncorrelated_reply()) causes.add("uncorrelated-reply", mention(op, text));
     if (text.starts_with(refused_commit))
-      causes.add("refused-commit", "the poll by " + client_of(op) + " does not count: " + text);
+      causes.add("refused-commit", "the poll by " + client_of(op) + " was discarded: " + text);
   }
   add(causes_source, causes);
   if (const auto late = other_checks.find(late_replies_check);
@@ -86,7 +86,7 @@ std::string describe_faults(const std::vector<FaultSpan>& faults,
   }
   if (const std::size_t count = sentences.size(); count > max_faults) {
     sentences.resize(max_faults);
-    sentences.push_back(fmt::format("These are {} of {} faults.", max_faults, count));
+    sentences.push_back(fmt::format("({} more not shown)", count - max_faults));
   }
   return join(sentences, " ");
 }
@@ -159,7 +159,7 @@ Sentence summarize_errors(const History& history, const std::string& f) {
 }
 
 std::string title_of(const Finding& finding) {
-  return finding.kind + (finding.count == 1 ? "" : fmt::format(" ({} in all)", finding.count));
+  return finding.kind + (finding.count == 1 ? "" : fmt::format(" ({} total)", finding.count));
 }
 
 Strings format_explanation(const Explanation& explanation) {

@@ -36,7 +36,7 @@ Sentence summarize_errors(const History& history, const std::string& f);
 /// Formats an explanation for the terminal: its cause, text, evidence and active faults.
 Strings format_explanation(const Explanation& explanation);
 
-/// Returns "lost", or "lost (8 in all)".
+/// Returns "lost", or "lost (8 total)".
 std::string title_of(const Finding& finding);
 
 }  // namespace eddy

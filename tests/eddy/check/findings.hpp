@@ -83,9 +83,9 @@ struct Finding {
   std::string kind;  ///< "lost", "G1a"
   Sentence sentence;
   Symptom symptom = Symptom::other;
-  Verdict verdict = Verdict::invalid;  ///< what follows from it; valid if it is harmless
+  Verdict verdict = Verdict::invalid;  ///< the verdict that it implies; valid if it is harmless
   bool strict_only = false;            ///< Maelstrom overlooks it, so it counts only with --strict
-  std::size_t count = 1;               ///< for the first of its kind, the number of all of them
+  std::size_t count = 1;               ///< total of this kind; set only in the first finding
 };
 
 Json to_json(const Finding& finding);

@@ -38,7 +38,7 @@ struct Op {
   std::int64_t process = 0;
   std::string f;
   Json value;
-  bool final = false;    ///< Maelstrom's mark, which some workloads omit in the final phase
+  bool final = false;    ///< Maelstrom's `final?` flag; not set on all final ops (see `phase`)
   Json error = nullptr;  ///< in any form; null if there is none
   Json extra = nullptr;  ///< an object with the workload's own fields; null if there are none
   // The client, its node and the phase are known only during a test, and are not serialized.

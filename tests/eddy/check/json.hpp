@@ -79,7 +79,7 @@ bool same_value(const Json& a, const Json& b);
 /// Returns a string that two values share if and only if same_value() is true for them.
 std::string canonical_text(const Json& value);
 
-/// Serializes the value for a message, and abbreviates it.
+/// Serializes and abbreviates the value, for text that the user reads.
 std::string short_json(const Json& value);
 
 /// Returns the value as the key of a JSON object: 3 and "3" both become "3".

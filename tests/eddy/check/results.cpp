@@ -57,7 +57,7 @@ void check_nodes_recover(const Checker& checker, const History& history, Time re
     result.add_strict_only(
         "no-final-read",
         Sentence(
-            "{}'s final state was not checked: none of its {} final operations succeeded. The `{}` "
+            "{}'s final state was not checked: no final operation succeeded ({} tried). The `{}` "
             "by {} ended with {}. Nodes must reply again within 10 s after the last fault.",
             node.empty() ? "a node" : node, ops.size(), first.f, client_of(first), first.error));
   }

@@ -21,7 +21,7 @@ struct OperationStats {
   /// Failures that are valid rejections, such as `abort`. Counted only for a custom workload in
   /// which some operation succeeded.
   std::size_t rejected = 0;
-  /// Whether an operation succeeded or was validly rejected. True for a restart of a client.
+  /// Whether one succeeded or was validly rejected. Always true for Checker::restart_operation.
   bool is_served = false;
   std::vector<double> latencies_ms = {};  ///< of the successful operations, in ascending order
 
@@ -47,20 +47,20 @@ struct HistoryResult {
   bool passed() const { return verdict == Verdict::valid; }
   /// Returns the explanations of anomalies, without those of their possible causes.
   std::vector<Explanation> explained_anomalies() const;
-  /// Returns the kinds of these: "lost", "G1a".
+  /// Returns the kinds of explained_anomalies(): "lost", "G1a".
   std::set<std::string> anomalies() const;
-  /// Returns the kind of the first of these, or "".
+  /// Returns the kind of the first anomaly, or "".
   std::string first_anomaly() const;
   /// Returns a note for each kind of finding that only --strict would count.
   std::map<std::string, std::string> strict_only_notes() const;
 };
 
-/// What a trial knows beyond its history.
+/// Inputs to the checks that a history does not record.
 struct TrialFacts {
   Time recovery_deadline = glomers::never;  ///< nodes must answer operations invoked after it
   bool excuses_crashed_nodes = false;       ///< see history_of_survivors()
   bool checks_crash_tolerance = false;      ///< see check_crash_tolerance()
-  ChecksByName checks = {};                 ///< of the trial's nodes, messages and options
+  ChecksByName checks = {};                 ///< results of the checks that the trial ran itself
 };
 
 /// Runs all checks of a history from any source, derives the verdict, and explains it. If `strict`,

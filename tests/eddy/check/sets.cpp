@@ -215,7 +215,7 @@ CheckResult check_g_set(const History& history, const CheckOptions& options) {
     const int order = compare_values(a, b);
     if (order == 0 && !same_value(a, b))
       throw UncheckableHistory("not-comparable",
-                               Sentence("{} and {} are different, but equal in order", a, b));
+                               Sentence("{} and {} are different values, but sort as equal", a, b));
     return order < 0;
   };
   try {

@@ -24,7 +24,7 @@ std::vector<Flag> test_flags(TestOptions& test) {
       {"time-limit", "SECONDS", &test.time_limit_s, "how long to generate load", 0.0001, 1e6},
       {"seed", "N", &test.seed, "seed for all random choices (default: random)", 0, 0x1p64},
       with_choices({"topology", "NAME", &test.topology,
-                    "neighbours suggested to each node in the broadcast workload:"},
+                    "neighbors suggested to each node in the broadcast workload:"},
                    {"line", "grid", "tree", "tree2", "tree3", "tree4", "total"}),
       {"key-count", "N", &test.key_count,
        "number of keys in use at a time (kafka, txn; default: 10)", 1, 100'000},

@@ -141,7 +141,7 @@ void judge_part(const Json& results, SuitePart& part) {
     exceeds_count |= !metric.meets_limit() && !metric.is_time();
   }
 
-  // A busy machine can distort any metric, but a count too rarely to be worth a rerun.
+  // A busy machine rarely changes message counts, so exceeding one is not worth a rerun.
   const bool was_busy = results.value("was-busy", false);
   part.may_rerun =
       was_busy && !exceeds_count && (part.status == over_limit || lacks_only_availability(results));

@@ -85,7 +85,8 @@ void InProcessHost::run_step(const std::function<void()>& step) {
   }
   steps_at_this_time_ = node_->now() > last_step_ ? 0 : steps_at_this_time_ + 1;
   if (steps_at_this_time_ > max_steps_at_one_time)
-    fail("keeps virtual time from passing", "", FailureKind::endless_computation);
+    fail("never lets virtual time advance (a timer with zero delay?)", "",
+         FailureKind::endless_computation);
   last_step_ = node_->now();
   for (Message& message : node_->take_output()) on_message_(std::move(message));
   set_alarm();

@@ -124,7 +124,7 @@ InjectedFault disturb_services(LinkFaults& links, Random& random) {
   return set_until_healed(links.service_loss, 0.5, "losing");
 }
 
-/// Draws the nodes to kill or pause: as in Maelstrom one, a minority, a majority, or all.
+/// Draws Maelstrom's targets: one node, the largest minority (possibly empty), a majority, or all.
 Strings draw_targets(Strings nodes, Random& random) {
   random.shuffle(nodes);
   const std::size_t counts[] = {1, majority(nodes.size()) - 1, majority(nodes.size()),

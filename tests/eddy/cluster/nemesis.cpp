@@ -6,8 +6,8 @@
 namespace eddy {
 namespace {
 
-/// Upper bounds for targeted faults. After a longer outage a node would reply to clients that have
-/// timed out, since it cannot tell how old a request is.
+/// Upper bounds for targeted pauses and kills. After a longer outage a node would reply to clients
+/// that have timed out, since it cannot tell how old a request is.
 constexpr Time max_targeted_pause = 3s;
 constexpr Time max_targeted_downtime = 1s;
 
@@ -42,7 +42,7 @@ void Nemesis::start(const FaultKinds& faults) {
   }
 }
 
-void Nemesis::suspend() {
+void Nemesis::on_load_ended() {
   for (ScheduledFault& fault : faults_) {
     context_.loop.cancel(fault.timer);
     if (fault.spec.has(FaultSpec::permanent) && !fault.was_injected) toggle(fault);
@@ -50,7 +50,7 @@ void Nemesis::suspend() {
 }
 
 void Nemesis::stop() {
-  suspend();
+  on_load_ended();
   for (ScheduledFault& fault : faults_)
     if (fault.heal) toggle(fault);
 }

@@ -20,7 +20,7 @@ class Nemesis {
 
   void start(const FaultKinds& faults);
   /// Injects the remaining permanent faults, and leaves the others as they are until stop().
-  void suspend();
+  void on_load_ended();
   /// Heals all faults that are not permanent.
   void stop();
 

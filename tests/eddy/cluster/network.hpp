@@ -54,7 +54,7 @@ using Link = std::pair<std::string, std::string>;  ///< from, to
 
 /// The network's active faults. Messages from and to clients are never affected.
 struct LinkFaults {
-  // Between nodes (`cut` also with services, if it names them).
+  // Between nodes. `cut` may also name a service.
   std::multiset<Link> cut;  ///< links that lose every message; one entry per fault
   double duplicate = 0;     ///< probability that a message arrives twice
   double hold = 0;          ///< probability that a message is held back for up to a few seconds

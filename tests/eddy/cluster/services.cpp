@@ -53,7 +53,7 @@ class SequentialMap {
   std::optional<Json> operator()(const Message& request) {
     std::uint64_t& seen = last_seen_[request.src];
     const std::uint64_t drawn = seen + random_.below(newest_ - seen + 1);
-    // If the state is no longer stored, uses a later one.
+    // The number of a state that is no longer stored wraps around to a recent one.
     const std::uint64_t state = newest_ - (newest_ - drawn) % std::min(newest_ + 1, states_stored);
     Versions& versions = versions_[key_of(request)];
     const Json* const value = value_in(versions, state);
@@ -158,7 +158,8 @@ void add_services(Network& network, Random random) {
       std::optional<Json> reply;
       if (network.faults().refusing_services)
         reply.emplace(
-            RpcError(ErrorCode::temporarily_unavailable, id + " is temporarily unavailable").to_body());
+            RpcError(ErrorCode::temporarily_unavailable, id + " is temporarily unavailable")
+                .to_body());
       else
         reply = service(request);
       if (!reply) return;

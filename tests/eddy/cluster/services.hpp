@@ -17,8 +17,8 @@ using Service = std::function<std::optional<Json>(const Message& request)>;
 Service lin_kv();
 
 /// A sequentially consistent key-value map. Requests that change nothing may see an earlier state,
-/// but never one before the last state that this client has seen (unless that was long ago). All
-/// others see the newest state.
+/// but never one before the last state that this client has seen (unless that was 32 or more
+/// writes ago). All others see the newest state.
 Service seq_kv(Random random);
 
 /// An eventually consistent key-value map: two replicas, which are merged at random times. The last

@@ -34,7 +34,7 @@ void MainPhase::start(std::function<void()> on_over) {
   } else {
     nemesis_.start(options_.faults);
   }
-  context_.loop.after(options_.time_limit(), [this] { nemesis_.suspend(); });
+  context_.loop.after(options_.time_limit(), [this] { nemesis_.on_load_ended(); });
   for (OperationStream& stream : streams_) schedule(stream, context_.loop.now());
   context_.loop.after(options_.time_limit(), [this] { stop_load(); });
 }

@@ -12,8 +12,8 @@
 namespace eddy {
 
 /// The client joins the network when its port is constructed, and leaves it when the port is
-/// destroyed. Describes the first message that it was not waiting for in `stray_reply`, if that is
-/// empty. If it is null, duplicate replies are ignored.
+/// destroyed. The first unexpected reply is described in `*stray_reply`. Pass null to ignore
+/// duplicate replies.
 class NetworkPort : public ClientPort {
  public:
   NetworkPort(EventLoop& loop, Network& network, std::string client, std::string node,

@@ -47,7 +47,7 @@ struct SeedSearchResult : SearchResult {
 
 /// Runs the tests of consecutive seeds in parallel, in virtual time. If a sweep has too many
 /// inconclusive seeds, they count as failed, because the user chose the test and can improve it.
-/// The process that runs a slow test also calls `on_progress`.
+/// A forked process also calls `on_progress` while it runs a slow traced test.
 SeedSearchResult search_seeds(
     const SeedTests& tests, const SeedLimits& limits,
     const OnProgress& on_progress = [](const std::string&) {});

@@ -88,7 +88,7 @@ Json find_unseen_messages(const KafkaHistory& history, CheckResult& result) {
       result.add(
           "unseen",
           Sentence("{} returned {}, which {} had sent.",
-                   message.polled ? "only the last poll, which Maelstrom ignores," : "no poll",
+                   message.polled ? "only the last poll (which Maelstrom ignores)" : "no poll",
                    message.name(), message.sender ? message.sender->client() : "nobody"));
       counts[log.key] = counts.value(log.key, 0) + 1;
     }
@@ -367,7 +367,7 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   find_wrong_commits(kafka, result);
   report_if_uncheckable(kafka, result);
   if (std::ranges::count(history, nemesis_process, &Op::process) == std::ssize(history))
-    result.set_unknown("null-pointer", "the history has no operation of a client.");
+    result.set_unknown("null-pointer", "the history has no client operations.");
   if (result.verdict() == Verdict::unknown) return result;
 
   const Strings errors = result.kinds();

@@ -215,8 +215,9 @@ void check_final_keys(const OperationsByPhase& history, CheckResult& result) {
   std::map<Json, const Op*> writes;  // by key: the first
   for (const auto& [invocation, completion] : history.main_phase)
     if (completion.f == "write") writes.emplace(completion.value[0], &completion);
-  std::vector<const Op*> reads = history.failed;
-  for (const auto& [node, ops] : history.by_node) reads.insert(reads.end(), ops.begin(), ops.end());
+  std::vector<const Op*> reads = history.final_failed;
+  for (const auto& [node, ops] : history.final_ok_by_node)
+    reads.insert(reads.end(), ops.begin(), ops.end());
   for (const Op* read : reads) {
     const auto write = writes.find(read->value[0]);
     if (found_no_value(*read) && write != writes.end())

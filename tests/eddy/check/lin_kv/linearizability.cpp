@@ -16,7 +16,8 @@ struct Configuration {
   std::size_t value = 0;  ///< of the register
   OpSet linearized = {};  ///< writes that have taken effect but have not returned yet
   /// Open reads that have not found their value yet, and writes without an end that have taken
-  /// effect. They share a set because, for both, a subset allows more continuations.
+  /// effect. Each bit is a restriction: the read must still find its value, or the write cannot be
+  /// used again. So a configuration subsumes another whose `pending` is a superset.
   OpSet pending = {};
   /// The last steps that led here, if they are kept.
   std::vector<LinearizabilityResult::Step> order = {};

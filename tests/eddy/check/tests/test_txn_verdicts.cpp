@@ -118,10 +118,9 @@ TEST_CASE("other anomalies are explained in a sentence") {
   CHECK(explain("0 txn r x, w x 1 \n 1 txn r x, w x 2", "cursor-stability") ==
         "lost-update: 2 transactions read null from key \"x\" and then wrote to it, "
         "without seeing each other's writes. Two were by process 0 and process 1.");
-  CHECK(
-      explain("0 txn r x 2, w x 1 \n 1 txn r x 1, w x 2", "read-uncommitted") ==
-      "cyclic-versions: key \"x\" cannot have had the values [1,2] in any order: each was read by "
-      "a transaction that then wrote another one.");
+  CHECK(explain("0 txn r x 2, w x 1 \n 1 txn r x 1, w x 2", "read-uncommitted") ==
+        "cyclic-versions: no order of the values [1,2] of key \"x\" is possible: each was read by "
+        "a transaction that then wrote another one.");
 }
 
 TEST_CASE("what Elle overlooks is strict-only") {

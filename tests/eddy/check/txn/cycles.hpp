@@ -87,6 +87,7 @@ struct TxnGraph {
 
   bool is_txn(int node) const { return node < txn_count; }
   /// Adds a realtime edge from all transactions that have ended, through a chain of helper nodes.
+  /// If `is_in_graph` is false, only sets has_realtime_edges.
   void begin_txn(int txn, bool is_in_graph = true);
   /// Records a completion. Call this and begin_txn() in history order.
   void end_txn(int txn);

@@ -139,9 +139,9 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
   for (const Txn& txn : txns.successful) find_internal(txns, txn, result);
   for (const std::vector<int>& versions : order.cyclic) {
     result.add("cyclic-versions",
-               Sentence("key {} cannot have had the values {} in any order: each was read by a "
+               Sentence("no order of the values {} of key {} is possible: each was read by a "
                         "transaction that then wrote another one.",
-                        txns.key_text(versions.front()), txns.list_of(versions)));
+                        txns.list_of(versions), txns.key_text(versions.front())));
   }
   find_unwritten_reads(txns, result);
   find_forgotten_keys(txns, result);
@@ -191,7 +191,7 @@ void check_final_registers(const OperationsByPhase& history, CheckResult& result
       use.last_written = value;
     }
   std::map<Json, std::pair<const Op*, Json>> first_reads;  // by key
-  for (const auto& [node, ops] : history.by_node)
+  for (const auto& [node, ops] : history.final_ok_by_node)
     for (const Json& step : ops.back()->value) {
       const Op& read = *ops.back();
       const Json& key = step[1];

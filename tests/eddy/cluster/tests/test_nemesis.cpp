@@ -144,7 +144,7 @@ TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") 
   CHECK(changes[0] >= 100s);  // not before all nodes are up
   for (std::size_t i = 1; i < changes.size(); ++i) CHECK(changes[i] - changes[i - 1] <= 20s);
 
-  nemesis.suspend();
+  nemesis.on_load_ended();
   const std::size_t count = changes.size();
   run_until(loop, 20'000s);
   CHECK(changes.size() == count);

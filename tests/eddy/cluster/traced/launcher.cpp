@@ -235,7 +235,7 @@ void Launcher::launch(const Strings& command, StandardStreams streams,
 
   close(attached.write_end);
   if (char byte = 0; read(attached.read_end, &byte, 1) != 1) _exit(1);
-  if (getpid() == 1) mount_private_files(random_pipe_);  // or see why_not_repeatable()
+  if (getpid() == 1) mount_private_files(random_pipe_);  // why_not_repeatable() reports failure
   if (chdir(directory_.c_str()) != 0) _exit(1);
   if (getpid() == 1 && fork_with_id(index_ + 2) != 0) {
     // The first process of a namespace is special to the kernel, so it only starts the node.
@@ -302,5 +302,5 @@ std::string eddy::why_not_repeatable() {
   }();
   if (is_repeatable) return "";
   return "this run may not be reproducible from its seed: nodes see the system's process ids, "
-         "addresses and random numbers, because it refuses namespaces, mounts or personality(2)";
+         "addresses and random numbers, because it forbids namespaces, mounts or personality(2)";
 }

@@ -40,7 +40,7 @@ class Pacing {
     if (!follows_sleep) idle_sleep_ = Time(0);
     spins_before_call_ = std::exchange(spin_count_, 0);
   }
-  /// Returns how much its spins delay a thread that has become ready.
+  /// Call when the thread becomes ready. Returns its delay for spinning.
   Time on_ready() {
     free_calls_ = 0;
     return spin_count_ * Time(ClockPage::clock_read_ns);

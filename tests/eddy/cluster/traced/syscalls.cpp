@@ -212,7 +212,7 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
       thread.pacing.count_as_spin();
       return thread.complete_call(0);
     case SYS_getpid:                     // Ruby makes no other call while it busy-waits for a mutex
-      thread.pacing.count_as_spin(250);  // others call it as they work
+      thread.pacing.count_as_spin(250);  // capped, because other programs call it during real work
       return thread.make_ready();
     case SYS_fcntl:
       if (thread.arg(1) == F_SETLKW || thread.arg(1) == F_OFD_SETLKW) break;

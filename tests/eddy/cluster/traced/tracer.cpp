@@ -32,7 +32,7 @@ constexpr int max_loop_steps = 3000;
 constexpr Time max_backoff = 50ms;
 
 /// Interrupts the tracer's waits with SIGALRM after this time, and then regularly. 0 means never.
-void check_after(Time first) {
+void arm_check_timer(Time first) {
   const itimerval timer = {{0, check_interval / 1us}, {0, first / 1us}};
   setitimer(ITIMER_REAL, &timer, nullptr);
 }
@@ -60,10 +60,10 @@ class SpinDetector {
     struct sigaction interrupt_waits = {};
     interrupt_waits.sa_handler = [](int) {};
     sigaction(SIGALRM, &interrupt_waits, nullptr);
-    check_after(check_interval);
+    arm_check_timer(check_interval);
   }
 
-  ~SpinDetector() { check_after(Time(0)); }
+  ~SpinDetector() { arm_check_timer(Time(0)); }
 
   void on_start(const TracedNode& node) { time_slices_[&node] = 1s; }
   void remove(const TracedThread& thread) { usage_.erase(thread.tid); }
@@ -71,7 +71,8 @@ class SpinDetector {
   /// Call before waiting for the thread's next stop.
   void schedule_check(const TracedThread& thread) {
     const Usage& usage = usage_[thread.tid];
-    if (usage.busy_waits) check_after(std::clamp(usage.cpu, min_check_interval, check_interval));
+    if (usage.busy_waits)
+      arm_check_timer(std::clamp(usage.cpu, min_check_interval, check_interval));
   }
 
   /// Call at each check of a running thread. If it returns true, interrupt the thread.

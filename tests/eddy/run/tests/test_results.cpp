@@ -80,8 +80,8 @@ TEST_CASE("similar findings are explained once, with their count") {
   REQUIRE(results.explanations.size() == 1);
   CHECK(results.explanations[0].count == 20);
   const std::string text = format_summary(results);
-  CHECK(text.starts_with(
-      "verdict     INVALID\nwhy         lost (20 in all): c1 of n0 did not read "));
+  CHECK(
+      text.starts_with("verdict     INVALID\nwhy         lost (20 total): c1 of n0 did not read "));
 }
 
 TEST_CASE("the first explanation of a kind counts all of its findings, whatever their nodes") {

@@ -57,7 +57,7 @@ struct Exploration : SearchResult {
 };
 
 /// Runs all schedules without deviations, then with one, and so on, until one fails. Of those that
-/// reach the same state, only the first runs to its end. The number of processes does not matter.
+/// reach the same state, only the first runs to its end. `processes` does not affect the result.
 Exploration explore(const ExploredTest& test, const ExploreOptions& options);
 
 /// Removes operations while the test still fails in the same way with at most as many deviations.

@@ -23,8 +23,8 @@ enum class Deviation : std::uint8_t {
   deaf,
   mute,
   paused,
-  restarted,
-  down,
+  killed,
+  dead,
   crash_stopped,
   early,
   late

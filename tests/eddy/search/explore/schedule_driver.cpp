@@ -163,7 +163,7 @@ class ExploredFaults {
       else
         context_.cluster.restart(node);
     };
-    if (fault == Deviation::restarted)
+    if (fault == Deviation::killed)
       end();
     else
       end_later(to_string(fault) + ' ' + node, end);
@@ -333,7 +333,7 @@ class ScheduleDriver : public TrialDriver {
                                         const std::string& event) {
     if (is_node(member) && !faults_->is_stopped(member))
       offered.insert(offered.end(), {Deviation::cut, Deviation::deaf, Deviation::mute,
-                                     Deviation::paused, Deviation::restarted, Deviation::down});
+                                     Deviation::paused, Deviation::killed, Deviation::dead});
     if (is_node(member) && faults_->can_crash_stop(member))
       offered.push_back(Deviation::crash_stopped);
     offered = filter_deviations(offered, test_.options.faults);
@@ -397,7 +397,7 @@ class ScheduleDriver : public TrialDriver {
     if (has_choice_points()) {
       const auto chosen = before_event(node, {}, "a timer of " + node);
       if (chosen) faults_->inject(*chosen, node);
-      if (faults_->is_stopped(node) || chosen == Deviation::restarted) return false;
+      if (faults_->is_stopped(node) || chosen == Deviation::killed) return false;
     }
     hasher_.add(node, "timer", has_choice_points() ? context_->loop.now() : Time(0));
     return true;

@@ -40,7 +40,7 @@ bool has_form_of(const Json& value, const Json& example) {
   return std::equal(value.begin(), value.end(), example.begin(), example.end(), has_form_of);
 }
 
-/// Rejects unknown operations and malformed values, for which the node would otherwise be blamed.
+/// Rejects unknown operations and values with the wrong shape. Otherwise the node would be blamed.
 void check_script(const Test& test, const ClientScript& script) {
   std::map<std::string, Json> examples;  // of values, by operation
   for (const ScriptedOperation& example : example_script(test))

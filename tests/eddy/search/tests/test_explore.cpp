@@ -73,7 +73,7 @@ std::set<std::string> links_used(const std::string& schedule_text) {
 }  // namespace
 
 TEST_CASE("schedules and scripts are written and read") {
-  const Schedule schedule = {{3, Deviation::lost}, {17, Deviation::restarted}};
+  const Schedule schedule = {{3, Deviation::lost}, {17, Deviation::killed}};
   CHECK(to_string(schedule) == "3:lost,17:killed");
   CHECK(parse_schedule(to_string(schedule)) == schedule);
   CHECK(parse_schedule("regular").empty());
