@@ -126,7 +126,7 @@ std::string dump_json(const Json& json, int indent) {
   return with_long_integers(json.dump(indent, ' ', false, Json::error_handler_t::replace));
 }
 
-std::string dump_json(const glomers::Message& message) {
+std::string dump_json(const Message& message) {
   return with_long_integers(to_line(message));
 }
 

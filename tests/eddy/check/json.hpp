@@ -70,7 +70,7 @@ std::optional<Json> try_parse(std::string_view text);
 
 /// Serializes the value. Invalid UTF-8 becomes U+FFFD.
 std::string dump_json(const Json& json, int indent = -1);
-std::string dump_json(const glomers::Message& message);
+std::string dump_json(const Message& message);
 /// Returns dump_json(json).size(), but much faster.
 std::size_t serialized_size(const Json& json);
 

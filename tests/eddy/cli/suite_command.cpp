@@ -25,8 +25,6 @@ extern const char* const challenge_parts;  ///< challenge.txt, embedded by the b
 
 namespace {
 
-namespace fs = std::filesystem;
-
 struct SuiteOptions {
   std::string table;  ///< a file; empty for the built-in table
   std::string bin_dir = solutions_directory();

@@ -234,8 +234,7 @@ void Cluster::handle_init_reply(const Message& reply) {
   network_.deliver_backlog(entry->first);
   const auto is_up = [](const auto& member) { return member.second.state == NodeState::up; };
   if (!on_ready_ || !std::ranges::all_of(members_, is_up)) return;
-  on_ready_();
-  on_ready_ = nullptr;
+  std::exchange(on_ready_, nullptr)();
 }
 
 void Cluster::deliver_waiting(Member& member) {

@@ -15,8 +15,6 @@
 namespace eddy {
 namespace {
 
-namespace fs = std::filesystem;
-
 std::string module_path(const std::string& bin) {
   std::error_code error;
   const fs::path real = fs::weakly_canonical(bin, error);  // `bin` may be a link

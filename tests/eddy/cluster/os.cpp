@@ -23,8 +23,6 @@
 namespace eddy {
 namespace {
 
-namespace fs = std::filesystem;
-
 /// Kills this process when its parent exits. On macOS a process exits when its pipes close instead.
 void end_with_parent() {
 #ifndef __APPLE__

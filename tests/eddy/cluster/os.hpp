@@ -18,6 +18,8 @@
 
 namespace eddy {
 
+namespace fs = std::filesystem;
+
 /// Throws std::system_error for the system call that has just failed.
 [[noreturn]] void throw_errno(const std::string& what);
 
@@ -25,7 +27,7 @@ namespace eddy {
 
 /// Returns argv[0].
 const char* invocation_name();
-std::filesystem::path executable_path();
+fs::path executable_path();
 
 /// Allows as many open files as possible. Each child takes a few, and the usual limit is 1,024.
 void raise_open_file_limit();
@@ -63,8 +65,7 @@ class ChildProcess {
   /// The copy stays in eddy's process group, so Ctrl-C and Ctrl-Z reach it.
   explicit ChildProcess(const std::function<int()>& main);
   /// Runs a program in `directory`; see exec_program().
-  ChildProcess(const Strings& command, StandardStreams streams,
-               const std::filesystem::path& directory = ".");
+  ChildProcess(const Strings& command, StandardStreams streams, const fs::path& directory = ".");
   ~ChildProcess() { terminate(); }
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
@@ -126,10 +127,10 @@ class TemporaryDirectory {
   TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
 
   /// Absolute, and without symbolic links.
-  const std::filesystem::path& path() const { return path_; }
+  const fs::path& path() const { return path_; }
 
  private:
-  std::filesystem::path path_;
+  fs::path path_;
 };
 
 }  // namespace eddy

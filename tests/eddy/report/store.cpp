@@ -16,8 +16,6 @@
 namespace eddy {
 namespace {
 
-namespace fs = std::filesystem;
-
 const std::map<std::string, double> latency_quantiles_by_name = {
     {"p50", 0.5}, {"p95", 0.95}, {"p99", 0.99}, {"max", 1}};
 

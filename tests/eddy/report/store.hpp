@@ -13,31 +13,31 @@
 
 namespace eddy {
 
+namespace fs = std::filesystem;
+
 /// Creates and returns the directory <root>/<workload>/<time>, and links <root>/latest to it.
-std::filesystem::path create_store_directory(const std::filesystem::path& root,
-                                             const std::string& workload);
+fs::path create_store_directory(const fs::path& root, const std::string& workload);
 
-std::string read_file(const std::filesystem::path& path);
+std::string read_file(const fs::path& path);
 
-inline std::string read_file_if_any(const std::filesystem::path& path) {
-  return std::filesystem::exists(path) ? read_file(path) : "";
+inline std::string read_file_if_any(const fs::path& path) {
+  return fs::exists(path) ? read_file(path) : "";
 }
 
 /// Creates or replaces the file atomically.
-void write_file(const std::filesystem::path& path, const std::string& text);
+void write_file(const fs::path& path, const std::string& text);
 
 /// Writes results.json. It includes the fields of `provenance`, which say how the trial was run.
-void write_results(const std::filesystem::path& directory, const Trial& trial,
-                   const Json& provenance);
+void write_results(const fs::path& directory, const Trial& trial, const Json& provenance);
 
 /// If Maelstrom ran the test, checks its history, and adds Maelstrom's verdict and message counts.
-Json read_results(const std::filesystem::path& directory);
+Json read_results(const fs::path& directory);
 
 /// Returns the history in the format of history.jsonl, or "" if there is none.
-std::string read_saved_history(const std::filesystem::path& directory);
+std::string read_saved_history(const fs::path& directory);
 
 /// Returns the test's consistency models, or else Maelstrom's default. Throws HistoryError.
-Strings read_models(const std::filesystem::path& directory);
+Strings read_models(const fs::path& directory);
 
 /// Returns the place in results.json of a metric such as `msgs/op` or `send-p99-ms`, or nothing if
 /// no metric has that name.
@@ -47,7 +47,7 @@ std::string gzip(const std::string& text);
 
 /// Writes report.html into the directory of a test that eddy or Maelstrom ran, and returns its
 /// path. The page is self-contained: it embeds the results, the history and the messages.
-std::filesystem::path write_report(const std::filesystem::path& directory);
+fs::path write_report(const fs::path& directory);
 
 /// Replaces long values in a history with "(N bytes)", so that browsers can load the page. Keeps
 /// the values of the operations that a finding names.

@@ -11,8 +11,6 @@
 namespace eddy::traced {
 namespace {
 
-namespace fs = std::filesystem;
-
 /// Disks write a sector completely or not at all.
 constexpr off_t sector_bytes = 512;
 
