@@ -124,6 +124,7 @@ TEST_CASE("a power failure takes what was not synced", "[.slow]") {
       INFO(how << ' ' << fault);
       TestOptions options = test_of("broadcast", PROGRAMS "/files.py");
       options.concurrency = "20";
+      options.rate = 20;
       options.faults = faults_named({fault});
       std::istringstream words(how);
       for (std::string word; words >> word;) options.node_arguments.push_back(word);

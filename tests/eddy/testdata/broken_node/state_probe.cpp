@@ -37,11 +37,9 @@ static int count() {
 }
 #elif defined(IN_LIBRARY)
 __attribute__((visibility("default"))) int library_calls = 0;
-static int count() {
-  return 0;
-}
 #endif
 
+#ifndef IN_LIBRARY
 static int glomers_local_symbol() {
   return count();
 }
@@ -54,3 +52,4 @@ struct Exports {
 
 extern "C" __attribute__((visibility("default")))
 const Exports glomers_module = {"probe", glomers_local_symbol};
+#endif
