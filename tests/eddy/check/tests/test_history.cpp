@@ -1,4 +1,5 @@
 #include "tests/catch.hpp"
+#include "tests/eddy/check/findings.hpp"
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"
