@@ -156,7 +156,7 @@ class SavedTrial {
     const std::string prefix = was_interrupted ? "(shrinking was interrupted) " : "";
     std::cout << labeled_line("smallest", prefix + smallest.trial_.result.why());
     const std::string faults = join(fault_names(shrunk.faults), ", ");
-    if (shrunk.targeted && !was_interrupted)
+    if (test_.options.targeted && !was_interrupted)
       std::cout << labeled_line("faults", faults.empty() ? "none required" : "required: " + faults);
     smallest.save();
     smallest.show_details();
