@@ -16,11 +16,7 @@ namespace {
 using Arguments = std::vector<std::string>;
 using glomers::CrashTolerance;
 
-#if defined(__SANITIZE_ADDRESS__)
-constexpr std::uint64_t seeds = 2;
-#else
-constexpr std::uint64_t seeds = 5;
-#endif
+constexpr std::uint64_t seeds = HAS_SANITIZERS ? 2 : 5;
 
 /// A short test under one fault. Clients of a dead node wait for 5 s, so there are many.
 TestOptions solution_test(const std::string& workload, const std::string& fault,
