@@ -5,6 +5,7 @@ add_library(other_headers MODULE other_headers.cpp)
 
 glomers_node(static_state static_state.cpp)
 glomers_test_settings(static_state_logic)
+unset(GLOMERS_HEADER)  # the probes do not use nlohmann/json
 foreach(state FUNCTION_LOCAL INLINE_MEMBER THREAD_LOCAL RAND SHARED LIBRARY)
   add_library(state_probe_${state} MODULE state_probe.cpp)
   target_compile_definitions(state_probe_${state} PRIVATE ${state})
