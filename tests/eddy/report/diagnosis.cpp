@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -319,19 +320,33 @@ void erase_counters(std::vector<Json>& bodies, std::size_t history_size) {
   }
 }
 
+/// Returns all messages or, if there are more than anyone would read, those around the first
+/// violation. If an error ended the trial, these are the last ones.
+std::span<const LoggedMessage> readable_messages(const Trial& trial, const MessageLog& log) {
+  const std::span all(log.messages());
+  const std::size_t count = std::min(all.size(), max_timeline_messages);
+  if (!trial.result.error.empty()) return all.last(count);
+  const std::set<std::int64_t> named = trial.mentioned_ops();
+  if (named.empty()) return all.first(count);
+  const Time time = trial.began + Time(find_op(trial.history, *named.begin())->time_ns);
+  const auto middle = std::ranges::lower_bound(all, time, {}, &LoggedMessage::sent) - all.begin();
+  const std::size_t end = static_cast<std::size_t>(middle) + count / 2;
+  return all.first(std::clamp(end, count, all.size())).last(count);
+}
+
 /// Returns the ids of the messages to show, each with the number of repeats that it stands for. A
 /// repeat has the same body and outcome as the previous message of its type on its link. Messages
 /// to or from services and those in `named` are always shown.
 std::map<std::size_t, std::size_t> count_repeats(const Trial& trial, const MessageLog& log,
                                                  const std::set<std::size_t>& named) {
-  constexpr std::size_t max_compared_id = 50'000;  // nobody reads a longer timeline
   const std::vector<LoggedMessage>& messages = log.messages();
   std::map<std::tuple<std::string, std::string, std::string>, std::vector<std::size_t>> streams;
   std::map<std::size_t, std::size_t> shown;
-  for (const LoggedMessage& message : messages) {
+  for (const std::size_t id : named)
+    if (messages[id].traffic == Traffic::Kind::server) shown[id] = 0;
+  for (const LoggedMessage& message : readable_messages(trial, log)) {
     if (message.traffic != Traffic::Kind::server) continue;
-    if (message.id > max_compared_id || contains(service_names, message.src) ||
-        contains(service_names, message.dest)) {
+    if (contains(service_names, message.src) || contains(service_names, message.dest)) {
       shown[message.id] = 0;
     } else {
       const std::string type(type_of(parse_json(message.body)));
@@ -464,6 +479,12 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
     const std::string id = message ? fmt::format("    #{} ", message->id) : "";
     lines.push_back(fmt::format("{:12.6f} s  {}{}", glomers::to_ms(time) / 1000, id, text));
     kinds.push_back(kind);
+  }
+  if (const auto shown = readable_messages(trial, log); shown.size() < log.messages().size()) {
+    lines.push_back(
+        fmt::format("(the trace has messages #{} to #{}; see the report for the others)",
+                    shown.front().id, shown.back().id));
+    kinds.push_back(notice);
   }
   if (log.unrecorded_count() > 0) {
     lines.push_back(fmt::format("({} later messages were not recorded)", log.unrecorded_count()));

@@ -16,6 +16,9 @@ struct Timeline {
   Strings excerpt;  ///< the most important lines, with "..." for gaps; at most 40 in total
 };
 
+/// The timeline of a trial with more messages has only those around the first violation.
+inline constexpr std::size_t max_timeline_messages = 50'000;
+
 /// Lists operations, faults, and messages between nodes and services, up to the last operation or,
 /// if a node failed, to the end. Repeated messages, such as heartbeats, are only counted.
 Timeline build_timeline(const Trial& trial, const MessageLog& log);

@@ -255,6 +255,19 @@ TEST_CASE("the excerpt of a long timeline says that messages were not recorded")
   CHECK(build_timeline(Trial(), log).excerpt.back() == "(3 later messages were not recorded)");
 }
 
+TEST_CASE("the timeline of a long trial has the messages around the first violation") {
+  Trial trial;
+  trial.history =
+      Script().at_ms(30'000).invoke(0, "write").ok(0).at_ms(99'000).invoke(0, "read").history();
+  trial.result.explanations.push_back({{"wrong", about({1}, {})}, ""});
+  MessageLog log;
+  for (int i = 0; i < 60'000; ++i) log_message(log, {"n0", "lin-kv", Json::object()}, i * 1ms);
+  const Timeline timeline = build_timeline(trial, log);
+  CHECK(contains(timeline.lines.front(), "#5000 n0 -> lin-kv"));
+  CHECK(timeline.lines.size() == max_timeline_messages + trial.history.size() + 1);
+  CHECK(contains(timeline.excerpt.back(), "#5000 to #54999"));
+}
+
 TEST_CASE("timeouts that no fault explains are listed first") {
   const auto first_explanation = [](const Script& script, bool was_explored = false) {
     const MessageLog log;
