@@ -127,6 +127,7 @@ class SavedTrial {
   /// Runs show_smallest() in a separate process, because the node may crash or hang with other
   /// seeds and operations. Returns whether the smallest test was shown.
   bool try_shrinking() {
+    log_ = MessageLog();  // it has been saved, and would slow down every fork
     try {
       const JobResult job = run_job([&] { return show_smallest(); });
       if (!job.error.empty()) throw std::runtime_error(job.error);
@@ -140,13 +141,15 @@ class SavedTrial {
   }
 
   /// Shrinks the test, then saves and shows the result. Returns false if it no longer fails.
+  /// Consumes `trial_`, so it must run in a process of its own.
   bool show_smallest() {
-    TestOptions shrunk = shrink(trial_, ProgressLine().callback());
+    const TrialResult failure = trial_.result;
+    TestOptions shrunk = shrink(std::move(trial_), ProgressLine().callback());
     shrunk.log_stderr = shrunk.log_net_send = shrunk.log_net_recv = false;
     const bool was_interrupted = clear_interrupt();
     SavedTrial smallest(resolve(shrunk), {}, directory_ / "smallest");
     smallest.run();
-    if (!smallest.trial_.result.fails_like(trial_.result)) {
+    if (!smallest.trial_.result.fails_like(failure)) {
       std::cout << labeled_line(
           "note", "the failure did not recur: the program depends on something besides the seed");
       std::filesystem::remove_all(smallest.directory_);

@@ -8,6 +8,7 @@
 #include <sys/event.h>
 #include <sys/syslimits.h>
 #else
+#include <malloc.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #endif
@@ -84,6 +85,12 @@ void raise_open_file_limit() {
   files.rlim_cur = std::min<rlim_t>(files.rlim_max, OPEN_MAX);  // macOS rejects more
 #endif
   setrlimit(RLIMIT_NOFILE, &files);
+}
+
+void release_free_memory() {
+#ifdef __GLIBC__
+  malloc_trim(0);
+#endif
 }
 
 void catch_interrupts() {

@@ -32,6 +32,10 @@ fs::path executable_path();
 /// Allows as many open files as possible. Each child takes a few, and the usual limit is 1,024.
 void raise_open_file_limit();
 
+/// Returns free heap memory to the system. Starting a node forks this process, which takes time in
+/// proportion to its size.
+void release_free_memory();
+
 /// Thrown by code that stops early because is_interrupted() is true, such as EventLoop::run().
 struct Interrupted : std::runtime_error {
   Interrupted() : std::runtime_error("interrupted") {}
