@@ -177,8 +177,7 @@ std::string TrialResult::why() const {
 }
 
 bool TrialResult::fails_like(const TrialResult& other) const {
-  for (const std::string& kind : anomalies())
-    if (!workload.findings.contains(kind) && !other.anomalies().contains(kind)) return false;
+  if (anomalies().contains(stats_check) && !other.anomalies().contains(stats_check)) return false;
   if (node_failure && other.node_failure) return node_failure->cause == other.node_failure->cause;
   return verdict == other.verdict && first_anomaly() == other.first_anomaly();
 }

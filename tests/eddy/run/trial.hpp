@@ -34,7 +34,8 @@ struct TrialResult : HistoryResult {
   /// Returns one line: the error, or the first explanation.
   std::string why() const;
   /// Whether the other trial has the same verdict and the same first anomaly or node failure.
-  /// Only the workload's checker may find further anomalies, since one bug often causes several.
+  /// This one may have further anomalies, since one bug often causes several, unless it has so few
+  /// operations that all of one type fail.
   bool fails_like(const TrialResult& other) const;
 };
 

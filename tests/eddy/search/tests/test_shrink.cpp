@@ -86,6 +86,17 @@ TEST_CASE("shrinking keeps the anomaly and leaves little else") {
   CHECK(shrunk(options).operations == 2);
 }
 
+TEST_CASE("a fault is not required only because more can be checked without it") {
+  TestOptions options = failing("broadcast", "none");
+  options.node_count = 2;  // these know nothing of each other
+  options.strict = options.targeted = true;
+  options.faults = {FaultKind::partition, FaultKind::loss};
+  REQUIRE_FALSE(run_trial(options).result.anomalies().contains("stale-read"));
+  const Shrunk smallest = shrunk(options);
+  CHECK(smallest.test.faults.empty());
+  CHECK(smallest.trial.result.anomalies().contains("stale-read"));
+}
+
 TEST_CASE("shrinking first cuts the test at the witness, and then keeps only its key") {
   TestOptions options = failing("kafka", "skipped-offset");
   options.rate = 300;
