@@ -9,7 +9,13 @@ node = Node()
 logs = {}
 committed = {}
 handlers = {}
-replies = {}  # by client and msg_id: the network may deliver a forwarded request twice
+# The network may deliver a forwarded request or its result twice. These are by request_id().
+replies = {}  # on the first node
+forwarded_at = {}  # on the others, until they have replied
+
+
+def request_id(request):
+    return request["src"], request["body"]["msg_id"]
 
 
 def on(message_type):
@@ -28,23 +34,26 @@ def forward(request):
     if node.id == leader:
         node.reply(request, **handlers[request["body"]["type"]](request["body"]))
     else:
-        node.send(leader, type="forward", request=request, sent_at=time.monotonic())
+        forwarded_at[request_id(request)] = time.monotonic()
+        node.send(leader, type="forward", request=request)
 
 
 @node.on("forward")
 def execute(message):
     request = message["body"]["request"]
-    key = (request["src"], request["body"]["msg_id"])
+    key = request_id(request)
     if key not in replies:
         replies[key] = handlers[request["body"]["type"]](request["body"])
-    node.send(message["src"], **{**message["body"], "type": "result", "reply": replies[key]})
+    node.send(message["src"], type="result", request=request, reply=replies[key])
 
 
 @node.on("result")
 def relay(message):
     body = message["body"]
-    # A client leaves after 5 s, and Maelstrom ignores a node that replies after that.
-    if time.monotonic() - body["sent_at"] < 1:
+    sent_at = forwarded_at.pop(request_id(body["request"]), None)
+    # Maelstrom ignores a node that replies to a client that has left. A client leaves after 5 s
+    # without a reply, and may leave at any time after its reply.
+    if sent_at is not None and time.monotonic() - sent_at < 1:
         node.reply(body["request"], **body["reply"])
 
 
