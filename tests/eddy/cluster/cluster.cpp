@@ -216,8 +216,8 @@ void Cluster::silence_if_misbehaving(Member& member, const Message& message) {
         *left_at < member.initialized
             ? "The request had waited while the node was dead. Ignore a client's request if its "
               "top-level `id` is lower than that of `init`: "
-            : "Reply to each request within 5 s, or not at all: ";
-    return silence(fmt::format("{} {} {:.1f} ms after that client had given up",
+            : "Reply to each request within 5 s, and at most once: ";
+    return silence(fmt::format("{} {} {:.1f} ms after that client had left",
                                name == message.src ? "sent a message in the name of" : "replied to",
                                name, glomers::to_ms(late)),
                    advice + abbreviate(dump_json(message)));

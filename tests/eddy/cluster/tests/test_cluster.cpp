@@ -233,7 +233,7 @@ TEST_CASE("after a reply to a client that has left, a node is ignored until its 
   REQUIRE(nodes.cluster.violations().silenced.size() == 1);
   CHECK(nodes.cluster.violations().silenced[0].node == "n1");
   CHECK(contains(nodes.cluster.violations().silenced[0].reason,
-                 "replied to c1 2000.0 ms after that client had given up"));
+                 "replied to c1 2000.0 ms after that client had left"));
 
   nodes.cluster.kill("n1");
   nodes.cluster.restart("n1");
