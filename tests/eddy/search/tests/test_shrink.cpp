@@ -177,6 +177,26 @@ TEST_CASE("a race between requests to a service is shrunk to a few operations on
   CHECK(smallest.test.node_count == 1);
 }
 
+TEST_CASE("a race in a long test is shrunk without repeating its beginning", "[.slow]") {
+  if (!why_not_traced("/bin/sh").empty()) return;
+  TestOptions options = failing("kafka", "");
+  options.bin = PROGRAMS "/kafka_race.py";
+  options.node_arguments = {};
+  options.seed = 1;
+  options.node_count = 2;
+  options.rate = 1000;
+  options.time_limit_s = 2.2;
+  const Trial failed = run_trial(options);
+  const std::size_t original = executed_operations(failed).size();
+  std::set<std::size_t> sizes;  // of the smallest test so far
+  const TestOptions smallest = shrink(failed, [&](const std::string& progress) {
+    sizes.insert(std::stoul(progress.substr(progress.rfind(',') + 1)));
+  });
+  sizes.erase(original);
+  CHECK(*sizes.rbegin() < 50);
+  CHECK(smallest.selected_operations->size() <= 6);
+}
+
 TEST_CASE("a process draws the same random numbers for an operation if others are removed") {
   if (!why_not_traced("/bin/sh").empty()) return;
   TestOptions options = failing("g-counter", "");
