@@ -25,7 +25,7 @@ for name in "$@"; do
   "$prefix/bin/cmake" -B "build-newest-$name" -G Ninja --log-level=WARNING -DCMAKE_PREFIX_PATH="$prefix" \
     -DCMAKE_CXX_COMPILER="$prefix/bin/$compiler" -DCMAKE_CXX_FLAGS="$flags" -DGLOMERS_WERROR=ON \
     -DCMAKE_EXPORT_COMPILE_COMMANDS=ON
-  "$prefix/bin/cmake" --build "build-newest-$name" --target common/include/glomers/version.hpp eddy_report_page eddy_commit \
+  "$prefix/bin/cmake" --build "build-newest-$name" --target glomers_version_header eddy_report_page eddy_commit \
     json_header json_header_for_tests
   python3 - "build-newest-$name/compile_commands.json" <<'END'
 import concurrent.futures, json, os, re, subprocess, sys
