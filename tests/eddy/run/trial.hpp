@@ -34,8 +34,8 @@ struct TrialResult : HistoryResult {
   /// Returns one line: the error, or the first explanation.
   std::string why() const;
   /// Whether the other trial has the same verdict and the same first anomaly or node failure.
-  /// This one may have further anomalies, since one bug often causes several, unless it has so few
-  /// operations that all of one type fail.
+  /// This one may have further anomalies, since one bug often causes several. The exception is
+  /// `stats` (no operation of some type succeeded), which merely removing operations can cause.
   bool fails_like(const TrialResult& other) const;
 };
 

@@ -9,7 +9,7 @@ node = Node()
 logs = {}
 committed = {}
 handlers = {}
-# The network may deliver a forwarded request or its result twice. These are by request_id().
+# The network may deliver a forwarded request or its result twice. The keys are request_id().
 replies = {}  # on the first node
 forwarded_at = {}  # on the others, until they have replied
 
