@@ -36,6 +36,18 @@ const ErrorKind* kind_of(ErrorCode code) {
 
 }  // namespace
 
+std::string Message::type() const {
+  return body.at("type");
+}
+
+Json Message::msg_id() const {
+  return body.value("msg_id", Json());
+}
+
+Json Message::in_reply_to() const {
+  return body.value("in_reply_to", Json());
+}
+
 Message parse_message(std::string_view line) {
   try {
     Json json = Json::parse(line);

@@ -98,7 +98,7 @@ class Node {
   void every(Time period, std::function<void()> callback);
 
   /// Cancels a timer of after(). Does nothing if it has run.
-  void cancel(const TimerId& timer) { timers_.cancel(timer); }
+  void cancel(const TimerId& timer);
 
   /// Writes a line to the node's log.
   void log(const std::string& text) const;
@@ -113,7 +113,7 @@ class Node {
   Random& random() { return random_; }
 
   /// Keeps an object of the application for as long as the node lives.
-  void keep(std::shared_ptr<void> object) { kept_.push_back(std::move(object)); }
+  void keep(std::shared_ptr<void> object);
 
   /// Calls f as if it were the handler of this message, or a timer if it is null.
   void run_as_handler(const Message* request, const std::function<void()>& f);
@@ -126,7 +126,7 @@ class Node {
     std::function<void(const std::string& line)> log_sink = nullptr;
   };
 
-  explicit Node(Options options) : options_(std::move(options)), random_(options_.seed) {}
+  explicit Node(Options options);
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 

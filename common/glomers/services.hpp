@@ -30,7 +30,7 @@ class Kv {
       }
       callback(result);
     };
-    node_.rpc(service_, {{"type", "read"}, {"key", key}}, on_reply, policy);
+    send_read(key, on_reply, policy);
   }
 
   /// The same, with a value for a key that was never written.
@@ -47,22 +47,16 @@ class Kv {
   /// Writes a key. If the result is a timeout, or after a retry, the write may still take effect
   /// later, and overwrite newer values.
   void write(const Json& key, const Json& value, Node::RpcCallback callback,
-             RetryPolicy policy = {}) {
-    node_.rpc(service_, {{"type", "write"}, {"key", key}, {"value", value}}, std::move(callback),
-              policy);
-  }
+             RetryPolicy policy = {});
 
   /// Writes `to` if the key's value is `from`, or if the key was never written. Otherwise fails
   /// with precondition-failed. After a retry, that may mean that the first attempt has succeeded.
   void cas(const Json& key, const Json& from, const Json& to, Node::RpcCallback callback,
-           RetryPolicy policy = {}) {
-    node_.rpc(
-        service_,
-        {{"type", "cas"}, {"key", key}, {"from", from}, {"to", to}, {"create_if_not_exists", true}},
-        std::move(callback), policy);
-  }
+           RetryPolicy policy = {});
 
  private:
+  void send_read(const Json& key, Node::RpcCallback callback, RetryPolicy policy);
+
   Node& node_;
   std::string service_;
 };

@@ -1,0 +1,22 @@
+#include "glomers/services.hpp"
+
+namespace glomers {
+
+void Kv::send_read(const Json& key, Node::RpcCallback callback, RetryPolicy policy) {
+  node_.rpc(service_, {{"type", "read"}, {"key", key}}, std::move(callback), policy);
+}
+
+void Kv::write(const Json& key, const Json& value, Node::RpcCallback callback, RetryPolicy policy) {
+  node_.rpc(service_, {{"type", "write"}, {"key", key}, {"value", value}}, std::move(callback),
+            policy);
+}
+
+void Kv::cas(const Json& key, const Json& from, const Json& to, Node::RpcCallback callback,
+             RetryPolicy policy) {
+  node_.rpc(
+      service_,
+      {{"type", "cas"}, {"key", key}, {"from", from}, {"to", to}, {"create_if_not_exists", true}},
+      std::move(callback), policy);
+}
+
+}  // namespace glomers
