@@ -1,6 +1,8 @@
 // The search for cycles of transactions, compared with their definitions in random histories.
 
 #include <algorithm>
+#include <bitset>
+#include <map>
 
 #include "glomers/random.hpp"
 #include "tests/catch.hpp"
@@ -11,13 +13,17 @@ using namespace eddy;
 
 namespace {
 
-using Matrix = std::vector<std::vector<bool>>;
+using Matrix = std::vector<std::bitset<16>>;  // a history has nine transactions
 
 /// Which transaction precedes which, by the definitions and without helper nodes.
 class PlainGraph {
  public:
   PlainGraph(const TxnHistory& history, const VersionOrder& order)
-      : history_(history), order_(order) {}
+      : history_(history), order_(order) {
+    for (const EdgeType type :
+         {EdgeType::ww, EdgeType::wr, EdgeType::rw, EdgeType::process, EdgeType::realtime})
+      edges_[type] = matrix(type);
+  }
 
   bool related(int a, int b, EdgeType type) const {
     const Txn& from = history_.txns[a];
@@ -37,15 +43,17 @@ class PlainGraph {
   }
 
   bool has_cycle(CycleClass kind) const {
-    std::vector<EdgeType> types = {EdgeType::ww};
-    if (kind.phenomenon >= Phenomenon::g1c) types.push_back(EdgeType::wr);
-    if (kind.phenomenon == Phenomenon::g2) types.push_back(EdgeType::rw);
-    if (kind.extra_edges == ExtraEdges::process) types.push_back(EdgeType::process);
-    if (kind.extra_edges == ExtraEdges::realtime) types.push_back(EdgeType::realtime);
-    Matrix reach = matrix(types);
+    Matrix reach = edges_.at(EdgeType::ww);
+    const auto allow = [&](EdgeType type) {
+      for (std::size_t a = 0; a < reach.size(); ++a) reach[a] |= edges_.at(type)[a];
+    };
+    if (kind.phenomenon >= Phenomenon::g1c) allow(EdgeType::wr);
+    if (kind.phenomenon == Phenomenon::g2) allow(EdgeType::rw);
+    if (kind.extra_edges == ExtraEdges::process) allow(EdgeType::process);
+    if (kind.extra_edges == ExtraEdges::realtime) allow(EdgeType::realtime);
     // For snapshot isolation, an rw step may only follow a step of another kind.
     if (kind.phenomenon == Phenomenon::nonadjacent)
-      add(reach, Matrix(reach), matrix({EdgeType::rw}));
+      add(reach, Matrix(reach), edges_.at(EdgeType::rw));
     for (std::size_t length = 1; length < reach.size(); length *= 2)
       add(reach, Matrix(reach), Matrix(reach));
     for (std::size_t i = 0; i < reach.size(); ++i)
@@ -61,13 +69,11 @@ class PlainGraph {
     });
   }
 
-  Matrix matrix(const std::vector<EdgeType>& types) const {
+  Matrix matrix(EdgeType type) const {
     const int n = static_cast<int>(history_.txns.size());
-    Matrix result(n, std::vector<bool>(n));
+    Matrix result(n);
     for (int a = 0; a < n; ++a)
-      for (int b = 0; b < n; ++b)
-        for (const EdgeType type : types)
-          if (related(a, b, type)) result[a][b] = true;
+      for (int b = 0; b < n; ++b) result[a].set(b, related(a, b, type));
     return result;
   }
 
@@ -75,12 +81,12 @@ class PlainGraph {
   static void add(Matrix& result, const Matrix& first, const Matrix& second) {
     for (std::size_t a = 0; a < result.size(); ++a)
       for (std::size_t b = 0; b < result.size(); ++b)
-        for (std::size_t c = 0; first[a][b] && c < result.size(); ++c)
-          if (second[b][c]) result[a][c] = true;
+        if (first[a][b]) result[a] |= second[b];
   }
 
   const TxnHistory& history_;
   const VersionOrder& order_;
+  std::map<EdgeType, Matrix> edges_;
 };
 
 /// Transactions of three processes on three keys that read whatever was written, or will be.
