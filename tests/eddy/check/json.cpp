@@ -146,8 +146,11 @@ std::size_t serialized_size(const Json& json) {
   if (json.is_boolean()) return json.get<bool>() ? 4 : 5;
   if (!json.is_structured()) return dump_json(json).size();
   std::size_t size = 1 + std::max<std::size_t>(json.size(), 1);  // brackets and commas
-  for (auto part = json.begin(); part != json.end(); ++part)
-    size += (json.is_object() ? string_size(part.key()) + 1 : 0) + serialized_size(*part);
+  if (json.is_array())
+    for (const Json& item : json.get_ref<const Json::array_t&>()) size += serialized_size(item);
+  else
+    for (const auto& [key, value] : json.get_ref<const Json::object_t&>())
+      size += string_size(key) + 1 + serialized_size(value);
   return size;
 }
 

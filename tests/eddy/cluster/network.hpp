@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "tests/eddy/check/json.hpp"
@@ -207,7 +208,7 @@ class Network {
   LinkFaults faults_;
   Traffic traffic_;
   Observer observer_;
-  std::map<std::string, Receiver> receivers_;
+  std::unordered_map<std::string, Receiver> receivers_;
   std::set<Link> stalled_links_;
   std::vector<Envelope> stalled_;
   std::map<Link, std::vector<Envelope>> awaiting_request_;  ///< see hold_back()
