@@ -1,4 +1,5 @@
-glomers_node(echo echo.cpp WORKLOAD echo)
-add_executable(naive_echo EXCLUDE_FROM_ALL naive.cpp)
-glomers_test_settings(naive_echo)
-target_link_libraries(naive_echo PRIVATE glomers_common)
+add_executable(echo echo.cpp)
+target_link_libraries(echo PRIVATE glomers::common)
+
+add_executable(naive_echo naive.cpp)
+target_link_libraries(naive_echo PRIVATE glomers::common)

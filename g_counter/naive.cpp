@@ -4,8 +4,9 @@
 
 using namespace glomers;
 
-void install(Node& node, const Json&) {
-  node.on("add", [&node](const Message& request) {
+int main() {
+  Node node;
+  node.on("add", [&](const Message& request) {
     const auto delta = request.body.at("delta").get<std::int64_t>();
     seq_kv(node).read_or<std::int64_t>("sum", 0, [=, &node](const Result<std::int64_t>& sum) {
       seq_kv(node).write("sum", sum.get() + delta, [=, &node](const RpcResult& written) {
@@ -14,13 +15,10 @@ void install(Node& node, const Json&) {
       });
     });
   });
-  node.on("read", [&node](const Message& request) {
+  node.on("read", [&](const Message& request) {
     seq_kv(node).read_or<std::int64_t>("sum", 0, [=, &node](const Result<std::int64_t>& sum) {
       node.reply(request, {{"type", "read_ok"}, {"value", sum.get()}});
     });
   });
-}
-
-Program glomers::node_program() {
-  return {"naive_g_counter", "Keeps one sum in seq-kv.", install};
+  return node.run();
 }

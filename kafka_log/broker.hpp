@@ -55,4 +55,7 @@ std::shared_ptr<Broker> make_durable_broker(glomers::Node& node);
 /// assign only greater offsets.
 std::shared_ptr<Broker> make_leaderless_broker(glomers::Node& node);
 
+/// Registers the handlers of the workload's requests, which pass them on to the broker.
+void serve(glomers::Node& node, const std::shared_ptr<Broker>& broker);
+
 }  // namespace kafka

@@ -8,7 +8,7 @@ cd "$(dirname "$0")/.."
 minutes=${1:-1}
 [[ $minutes =~ ^[1-9][0-9]*$ ]] || { sed -n '2,4s/^# //p' "$0" >&2 && exit 254; }
 
-targets=(history broadcast g_counter kafka_log txn_rw_register)
+targets=(history node)
 PRESET=fuzz scripts/build.sh "${targets[@]/#/fuzz_}"
 
 export ASAN_OPTIONS=malloc_context_size=2:quarantine_size_mb=16 # a quarter less time

@@ -25,13 +25,12 @@ for name in "$@"; do
   "$prefix/bin/cmake" -B "build-newest-$name" -G Ninja --log-level=WARNING -DCMAKE_PREFIX_PATH="$prefix" \
     -DCMAKE_CXX_COMPILER="$prefix/bin/$compiler" -DCMAKE_CXX_FLAGS="$flags" -DGLOMERS_WERROR=ON \
     -DCMAKE_EXPORT_COMPILE_COMMANDS=ON
-  "$prefix/bin/cmake" --build "build-newest-$name" --target glomers_version_header eddy_report_page eddy_commit \
-    json_header json_header_for_tests
+  "$prefix/bin/cmake" --build "build-newest-$name" --target eddy_report_page eddy_commit
   python3 - "build-newest-$name/compile_commands.json" <<'END'
-import concurrent.futures, json, os, re, subprocess, sys
+import concurrent.futures, json, os, subprocess, sys
 
-# The mutants are generated from sources that are checked already. The precompiled headers are built.
-units = [unit for unit in json.load(open(sys.argv[1])) if not re.search("/mutant_|/cmake_pch", unit["file"])]
+# The mutants are generated from sources that are checked already.
+units = [unit for unit in json.load(open(sys.argv[1])) if "/mutants/" not in unit["file"]]
 check = lambda unit: subprocess.call(unit["command"].replace(" -c ", " -fsyntax-only "), shell=True, cwd=unit["directory"])
 with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
     failed = sum(status != 0 for status in pool.map(check, units))

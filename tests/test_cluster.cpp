@@ -2,9 +2,8 @@
 
 #include <stdexcept>
 
-#include "tests/eddy/cluster/in_process_host.hpp"
-#include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/services.hpp"
+#include "tests/linked_host.hpp"
 
 namespace glomers {
 namespace {
@@ -19,31 +18,20 @@ std::vector<std::string> node_ids(std::size_t count) {
 
 }  // namespace
 
-const Program& solution(const std::string& challenge) {
-  const eddy::Module* const found = eddy::find_module(BUILD "/" + challenge + "/" + challenge);
-  if (!found || !found->program) throw std::runtime_error("cannot load the module of " + challenge);
-  return *found->program;
-}
-
 TestCluster::TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed)
     : random_(seed),
       network_(loop_, random_.split(),
                {.latency = {1ms}, .delivery = eddy::Network::Delivery::ideal}),
       cluster_(loop_, network_, node_ids(node_count),
                [&](const std::string& id, eddy::NodeHost::OnMessage on_message) {
-                 return std::make_unique<eddy::InProcessHost>(loop_, random_.split(), install, id,
-                                                              eddy::NodeLog::Options(),
-                                                              std::move(on_message));
+                 return std::make_unique<eddy::LinkedHost>(
+                     eddy::SteppedHost::Options{loop_, random_.split(), id, on_message}, install);
                }) {
   eddy::add_services(network_, random_.split());
   network_.add(client_id, eddy::Network::Role::client, [this](const auto& m) { receive(m); });
   cluster_.start([this] { loop_.stop(); });
   loop_.run();
 }
-
-TestCluster::TestCluster(std::size_t node_count, const Program& program,
-                         const std::vector<std::string>& arguments, std::uint64_t seed)
-    : TestCluster(node_count, parse_arguments(program, arguments), seed) {}
 
 std::int64_t TestCluster::ask(const std::string& node, Json body) {
   body["msg_id"] = ++last_ask_;

@@ -6,23 +6,19 @@
 #include <string>
 #include <vector>
 
-#include "glomers/program.hpp"
+#include "glomers/testing.hpp"
 #include "tests/eddy/cluster/cluster.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
-#include "tests/eddy/cluster/in_process_host.hpp"
 #include "tests/eddy/cluster/network.hpp"
+#include "tests/solutions.hpp"
 
 namespace glomers {
-
-/// The program of a challenge's node, such as "g_counter". It is loaded from the node's module,
-/// because every node defines the same function, node_program().
-const Program& solution(const std::string& challenge);
 
 /// Nodes n0, n1, ... and Maelstrom's services in eddy's simulated network, for tests that say what
 /// happens when. The same calls with the same seed give the same run. Throws eddy::NodeFailure if a
 /// node breaks an invariant.
 ///
-///   TestCluster c(3, node_program());
+///   TestCluster c(3, solution("broadcast"));
 ///   c.cut("n0", "n1");
 ///   c.request("n0", {{"type", "broadcast"}, {"message", 1}});
 ///   c.run_for(2s);
@@ -30,8 +26,6 @@ class TestCluster {
  public:
   /// Starts and initializes the nodes. Messages take a millisecond.
   TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed = 1);
-  TestCluster(std::size_t node_count, const Program& program,
-              const std::vector<std::string>& arguments = {}, std::uint64_t seed = 1);
 
   /// Sends a client's request, which reaches the node at once. Returns an id for reply_to().
   std::int64_t ask(const std::string& node, Json body);

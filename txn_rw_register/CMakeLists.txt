@@ -1,3 +1,5 @@
-glomers_node(txn_rw_register txn_rw_register.cpp WORKLOAD txn-rw-register
-  LIBS glomers::replication)
-naive_node(naive_txn_rw_register)
+add_executable(txn_rw_register main.cpp)
+target_link_libraries(txn_rw_register PRIVATE glomers::replication)
+
+add_executable(naive_txn_rw_register naive.cpp)
+target_link_libraries(naive_txn_rw_register PRIVATE glomers::common)

@@ -7,13 +7,15 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "glomers/body.hpp"
+#include "glomers/declaration.hpp"
 #include "glomers/ensure.hpp"
 #include "glomers/message.hpp"
-#include "glomers/program.hpp"  // so that a node needs to include only this header
+#include "glomers/options.hpp"  // so that a node needs to include only this header
 #include "glomers/random.hpp"
 #include "glomers/time.hpp"
 
@@ -23,6 +25,9 @@ namespace glomers {
 /// replies to a client that has left. So a reply is dropped if its request is older than this. The
 /// margin covers delays that the node does not see.
 constexpr Time default_reply_limit = 3500ms;
+
+/// Marks an exception other than RpcError in the node's log. eddy shows the first such line.
+inline constexpr std::string_view uncaught_exception = "uncaught exception while handling ";
 
 /// How many times a request is sent, and how long each attempt waits for a reply. An attempt also
 /// fails if the reply is temporarily-unavailable or an indefinite error.
@@ -35,12 +40,16 @@ struct RetryPolicy {
 
 /// A Maelstrom node: calls the application's handlers, and keeps its timers and open requests.
 ///
-///   node.on("echo", [&node](const Message& request) {
-///     node.reply(request, {{"type", "echo_ok"}, {"echo", request.body.at("echo")}});
-///   });
+///   int main() {
+///     Node node;
+///     node.on("echo", [&](const Message& request) {
+///       node.reply(request, {{"type", "echo_ok"}, {"echo", request.body.at("echo")}});
+///     });
+///     return node.run();
+///   }
 ///
-/// A node does no input or output and has no thread. A host (the process's main loop, a
-/// simulator, a test) passes in messages and the time, and takes out the messages to send.
+/// Only run() does input and output. It is the node's host: it passes in messages and the time, and
+/// takes out the messages to send. A unit test can take its place.
 ///
 /// A handler may throw, and so may a callback that it passes to rpc(). The node then logs the
 /// exception and replies to the request with an error: with RpcError as it is, with
@@ -54,6 +63,13 @@ class Node {
   using RpcCallback = std::function<void(const RpcResult&)>;
 
   // For the application.
+
+  /// Creates the node of this process.
+  Node();
+
+  /// Runs the node on standard input and output until the input ends. Returns the exit status: 0,
+  /// or 255 after an InvariantError. Under eddy, time may be virtual (lockstep.hpp).
+  int run(const Declaration& declaration = {});
 
   /// Registers the handler for a type of message. It must be called before init.
   void on(const std::string& type, Handler handler);
@@ -112,9 +128,6 @@ class Node {
   Time wall_clock() const { return now_ + options_.wall_clock_offset; }  ///< since 1970
   Random& random() { return random_; }
 
-  /// Keeps an object of the application for as long as the node lives.
-  void keep(std::shared_ptr<void> object);
-
   /// Calls f as if it were the handler of this message, or a timer if it is null.
   void run_as_handler(const Message* request, const std::function<void()>& f);
 
@@ -129,6 +142,9 @@ class Node {
   explicit Node(Options options);
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
+
+  /// Keeps an object alive as long as the node, for hosts that have no main() to own it.
+  void keep(std::shared_ptr<void> object);
 
   /// Handles a message. `received` is the earliest time at which it may have arrived, which is
   /// before `now` if the process was stopped.
@@ -164,7 +180,7 @@ class Node {
   void handle(const Message& message);
   void handle_init(const Message& message);
   void become_ready();
-  void fail(const Message* request, const RpcError& error);
+  void fail(const Message* request, std::string_view prefix, const RpcError& error);
   void attempt(std::int64_t msg_id);
   void handle_reply(const Message& reply);
   void finish(std::int64_t msg_id, const RpcResult& result);

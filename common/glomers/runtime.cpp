@@ -1,54 +1,70 @@
+// The main loop of a node's process: the only code that touches standard input, standard output and
+// the clock.
+
 #include <poll.h>
 #include <sys/random.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cstdio>
+#include <cstdlib>
+#include <ctime>
 #include <stdexcept>
 
+#include "glomers/lockstep.hpp"
 #include "glomers/node.hpp"
 
 namespace glomers {
 namespace {
 
+void log_to_stderr(const std::string& line) {
+  std::fprintf(stderr, "%s\n", line.c_str());
+}
+
+void handle_line(Node& node, std::string_view line, Time now, Time received) {
+  try {
+    node.deliver(parse_message(line), now, received);
+  } catch (const std::invalid_argument& error) {
+    node.log("ignored input: " + std::string(error.what()));
+  }
+}
+
+void print_output(Node& node) {
+  for (const Message& message : node.take_output()) std::puts(to_line(message).c_str());
+}
+
+// Real time
+
 /// The process checks its input at least this often, so it knows how old a message can be.
 constexpr Time max_sleep = 500ms;
 
-inline namespace shared_by_nodes {  // see "Static variables" in README.md
-const auto started_at = std::chrono::steady_clock::now();
+/// Avoids std::chrono's clocks, because eddy warns about programs that use them.
+Time read_clock(clockid_t clock) {
+  timespec time = {};
+  clock_gettime(clock, &time);
+  return time.tv_sec * 1s + time.tv_nsec * 1ns;
 }
 
-/// The time since the program started.
+/// Returns the time since the program created its node.
 Time now() {
-  return std::chrono::steady_clock::now() - started_at;
+  static const Time started_at = read_clock(CLOCK_MONOTONIC);
+  return read_clock(CLOCK_MONOTONIC) - started_at;
 }
 
-Node::Options node_options() {
+Node::Options real_time_options() {
   // Not std::random_device: it may ask the processor, which eddy cannot make repeatable.
   std::uint64_t seed = 0;
   ensure(getentropy(&seed, sizeof seed) == 0, "the system provides random numbers");
-  return {.seed = seed,
-          .wall_clock_offset = std::chrono::system_clock::now().time_since_epoch() - now(),
-          .log_sink = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }};
+  return {seed, read_clock(CLOCK_REALTIME) - now(), log_to_stderr};
 }
 
 /// Handles the complete lines, and leaves the rest in `input`.
 void handle_lines(Node& node, std::string& input, Time received) {
   std::size_t start = 0;
-  for (std::size_t end; (end = input.find('\n', start)) != std::string::npos; start = end + 1) {
-    try {
-      const Message message = parse_message(std::string_view(input).substr(start, end - start));
-      node.deliver(message, now(), received);
-    } catch (const std::invalid_argument& error) {
-      node.log("ignored input: " + std::string(error.what()));
-    }
-  }
+  for (std::size_t end; (end = input.find('\n', start)) != std::string::npos; start = end + 1)
+    handle_line(node, std::string_view(input).substr(start, end - start), now(), received);
   input.erase(0, start);
-}
-
-void write_output(Node& node) {
-  for (const Message& message : node.take_output()) std::puts(to_line(message).c_str());
-  std::fflush(stdout);
 }
 
 /// Waits for input until the next timer is due. Returns what poll() returns.
@@ -59,8 +75,7 @@ int wait_for_input(const Node& node) {
   return poll(&in, 1, static_cast<int>(timeout / 1ms) + 1);
 }
 
-/// Runs the node until its input ends.
-void run(Node& node) {
+void run_in_real_time(Node& node) {
   std::string input;
   std::vector<char> buffer(1 << 20);  // as large as a pipe can be, so that one read empties it
   // The process may have been stopped while messages arrived. All that is known is that they
@@ -79,29 +94,81 @@ void run(Node& node) {
     }
     if (ready >= 0) last_poll = poll_time;
     node.advance(now());
-    write_output(node);
+    print_output(node);
+    std::fflush(stdout);
+  }
+}
+
+// Virtual time: see lockstep.hpp
+
+bool is_in_lockstep() {
+  return std::getenv(lockstep::variable) != nullptr;
+}
+
+/// Returns the next line, which is valid until the next call, or "" at the end of the input.
+std::string_view read_line() {
+  static char* buffer = nullptr;
+  static std::size_t capacity = 0;
+  const ssize_t size = getline(&buffer, &capacity, stdin);
+  return size > 0 ? std::string_view(buffer, static_cast<std::size_t>(size)) : "";
+}
+
+/// Removes a number and the character after it from the text.
+template <class Number>
+Number take_number(std::string_view& text) {
+  Number number = 0;
+  const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
+  text.remove_prefix(std::min(static_cast<std::size_t>(end - text.data()) + 1, text.size()));
+  return number;
+}
+
+void tell_eddy(std::string_view word, const std::string& text) {
+  std::puts((lockstep::mark + std::string(word) + text).c_str());
+  std::fflush(stdout);
+}
+
+Node::Options lockstep_options() {
+  std::string_view line = read_line();
+  const auto seed = take_number<std::uint64_t>(line);
+  return {seed, Time(take_number<Time::rep>(line)), log_to_stderr};
+}
+
+void run_in_lockstep(Node& node, const Declaration& declaration) {
+  Json declared = {{"becomes_quiescent", declaration.becomes_quiescent}};
+  if (declaration.guarantees) {
+    declared["crash_tolerance"] = declaration.guarantees->crash_tolerance;
+    declared["consistency_model"] = declaration.guarantees->consistency_model;
+  }
+  tell_eddy(lockstep::ready, to_text(declared));
+  for (std::string_view line = read_line(); !line.empty(); line = read_line()) {
+    const Time time(take_number<Time::rep>(line));
+    if (line.empty()) {
+      node.advance(time);
+    } else {
+      const Time received(take_number<Time::rep>(line));
+      handle_line(node, line, time, received);
+    }
+    print_output(node);
+    const std::optional<Time> due = node.next_due();
+    tell_eddy(lockstep::done, due ? std::to_string(due->count()) : "");
   }
 }
 
 }  // namespace
 
-int run_program(const Program& program, int argc, char** argv) {
-  const std::vector<std::string> arguments(argv + 1, argv + argc);
-  if (std::find(arguments.begin(), arguments.end(), "--help") != arguments.end()) {
-    std::puts(usage(program).c_str());
-    return 0;
-  }
+Node::Node() : Node(is_in_lockstep() ? lockstep_options() : real_time_options()) {}
+
+int Node::run(const Declaration& declaration) {
   try {
-    Node node(node_options());
-    parse_arguments(program, arguments)(node);
-    run(node);
+    if (is_in_lockstep())
+      run_in_lockstep(*this, declaration);
+    else
+      run_in_real_time(*this);
     return 0;
   } catch (const InvariantError& error) {
-    std::fprintf(stderr, "%s\n", error.what());
+    log(error.what());
+    if (is_in_lockstep()) tell_eddy(lockstep::broken, error.invariant);
     return 255;
-  } catch (const std::invalid_argument& error) {
-    std::fprintf(stderr, "%s\n", error.what());
-    return 254;
   }
 }
 

@@ -13,12 +13,8 @@ constexpr Time wall_clock_offset = 1704067200s;
 TestNode::TestNode(const Install& install, std::uint64_t seed)
     : node_({seed, wall_clock_offset,
              [this](const std::string& line) { log_lines_.push_back(line); }}) {
-  install(node_);
+  if (install) install(node_);
 }
-
-TestNode::TestNode(const Program& program, const std::vector<std::string>& arguments,
-                   std::uint64_t seed)
-    : TestNode(parse_arguments(program, arguments), seed) {}
 
 Json TestNode::init(const std::string& id, const std::vector<std::string>& ids) {
   id_ = id;

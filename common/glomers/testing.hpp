@@ -11,19 +11,21 @@
 
 namespace glomers {
 
-/// One node under test; link glomers_testing. The test acts as its clock, its clients, the other
+/// Sets up an application on a new node. Node::keep() can own its objects.
+using Install = std::function<void(Node&)>;
+
+/// One node under test; link glomers::testing. The test acts as its clock, its clients, the other
 /// nodes and the services.
 ///
-///   TestNode t(node_program());
+///   TestNode t;
+///   Counter counter(t.node());
 ///   t.init("n0", {"n0", "n1"});
-///   REQUIRE(t.request({{"type", "echo"}, {"echo", 1}}) == Json{{"type", "echo_ok"}, {"echo", 1}});
+///   REQUIRE(t.request({{"type", "read"}}) == Json{{"type", "read_ok"}, {"value", 0}});
 ///
 /// The clock stands still until advance().
 class TestNode {
  public:
-  explicit TestNode(const Install& install, std::uint64_t seed = 1);
-  explicit TestNode(const Program& program, const std::vector<std::string>& arguments = {},
-                    std::uint64_t seed = 1);
+  explicit TestNode(const Install& install = nullptr, std::uint64_t seed = 1);
 
   /// Sends `init` and returns the reply's body.
   Json init(const std::string& id, const std::vector<std::string>& ids);

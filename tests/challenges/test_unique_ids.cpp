@@ -41,7 +41,7 @@ TEST_CASE("no two nodes, and no two starts of one node, generate the same id") {
   std::set<std::string> ids;
   for (const std::string node : {"n0", "n1", "n2"})
     for (const std::uint64_t start : {1, 2, 3}) {
-      TestNode t(solution("unique_ids"), {}, start);
+      TestNode t(solution("unique_ids"), start);
       t.init(node, {"n0", "n1", "n2"});
       for (int i = 0; i < 100; ++i) ids.insert(generate(t));
     }

@@ -171,7 +171,7 @@ TEST_CASE("invalid arguments are explained, and end the node with status 254") {
     CHECK(p.read_line().empty());
     const std::string errors = p.read_errors();
     CHECK(contains(errors, error));
-    CHECK(contains(errors, "Options:"));
+    CHECK(contains(errors, "see --help"));
   }
 }
 
@@ -181,7 +181,4 @@ TEST_CASE("a broken invariant ends the node with status 255") {
   CHECK(p.wait() == 255);
   CHECK(p.read_line().empty());
   CHECK(contains(p.read_errors(), "broken invariant: a node is whole"));
-
-  RuntimeNode hasty({"--hasty"});
-  CHECK(hasty.wait() == 255);
 }

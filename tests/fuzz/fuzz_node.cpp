@@ -1,7 +1,7 @@
 // Feeds a node any lines, from clients and from other nodes. Whatever they say, no invariant
 // breaks, and a message that is refused changes nothing.
 //
-// The first line of an input has the node's arguments, separated by blanks. Each other line is a
+// The first line of an input has the name of a solution and its arguments. Each other line is a
 // message as the node reads it, or a number of milliseconds that pass. OWN stands for the id of the
 // node's own log.
 
@@ -11,6 +11,7 @@
 
 #include "glomers/testing.hpp"
 #include "tests/eddy/cluster/services.hpp"
+#include "tests/solutions.hpp"
 
 using namespace glomers;
 
@@ -117,9 +118,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::string line;
   std::getline(input, line);
   std::istringstream words(line);
+  std::string challenge;
+  words >> challenge;
   const std::vector<std::string> arguments(std::istream_iterator<std::string>(words), {});
   try {
-    run(input, parse_arguments(node_program(), arguments));
+    run(input, solution(challenge, arguments));
   } catch (const std::invalid_argument&) {  // bad arguments
   }
   return 0;

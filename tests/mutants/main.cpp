@@ -14,7 +14,10 @@
 #include "tests/eddy/search/explore/explorer.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/seeds.hpp"
+#include "tests/examples/lin_kv/lin_kv.hpp"
+#include "tests/linked_host.hpp"
 #include "tests/mutants/catalogue.hpp"
+#include "tests/solutions.hpp"
 
 namespace mutants {
 namespace {
@@ -32,6 +35,27 @@ struct Hunt {
   double long_fault_ms = 1000;
   std::size_t deviations = 1;
 };
+
+/// Makes the test run the mutated solution of its workload. A linked node takes its declaration
+/// from the original program.
+void choose_node(eddy::TestOptions& test) {
+  if (test.workload == "echo") {
+    test.bin = BUILD "/tests/mutants/mutant_echo";
+    return;
+  }
+  glomers::Install install;
+  if (test.workload == "lin-kv") {
+    test.bin = BUILD "/tests/examples/lin_kv";
+    install = [](glomers::Node& node) { node.keep(std::make_shared<glomers::LinKv>(node)); };
+  } else {
+    const auto program = std::filesystem::canonical(BUILD "/solutions/" + test.workload);
+    test.bin = program;
+    install = glomers::solution(program.filename(), test.node_arguments);
+  }
+  test.make_stepped_host = [install](const eddy::SteppedHost::Options& options) {
+    return std::make_unique<eddy::LinkedHost>(options, install);
+  };
+}
 
 Hunt parse(const std::string& scenario) {
   Hunt hunt;
@@ -63,6 +87,7 @@ Hunt parse(const std::string& scenario) {
     else
       for (const eddy::Flag& flag : eddy::test_flags(hunt.test, {name})) flag.set(word);
   }
+  choose_node(hunt.test);
   return hunt;
 }
 
@@ -120,7 +145,7 @@ bool print_table(const std::vector<Row>& rows) {
   eddy::run_jobs(
       rows.size(), eddy::processor_count(),
       [&](std::uint64_t i) {
-        // In a process of its own, as the nodes' modules ask only once which mutant runs.
+        // In a process of its own, as chosen() asks only once which mutant runs.
         const eddy::JobResult result = eddy::run_job([&] {
           setenv("GLOMERS_MUTANT", rows[i].mutant.c_str(), 1);
           const Hunt hunt = parse(rows[i].scenario.words);

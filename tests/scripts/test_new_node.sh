@@ -31,6 +31,7 @@ cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.20)
 project(new_node LANGUAGES CXX)
 find_package(glomers 0.1 REQUIRED)
+find_package(Catch2 REQUIRED)
 enable_testing()
 include_directories(${PROJECT_SOURCE_DIR})
 add_subdirectory(two_words)

@@ -49,16 +49,15 @@ std::string schedule_command(const ExploredTest& test, const Schedule& schedule)
 
 /// Prints the deviations of a schedule, then saves and shows its trial. Returns the exit status.
 int show_schedule(const ExploredTest& test, const Schedule& schedule, const std::string& store) {
-  // A separate process, because a node may crash or never return from a handler.
-  const JobResult job = run_job([&] { return run_schedule(test, schedule).log.deviations; });
+  const Strings deviations = run_schedule(test, schedule).log.deviations;
   std::cout << labeled_line("schedule", to_string(schedule));
-  for (const std::string sentence : job.value) std::cout << "  - " << sentence << '\n';
+  for (const std::string& sentence : deviations) std::cout << "  - " << sentence << '\n';
   DriverLog log;
   return run_and_show(test, {.store = store,
                              .no_shrink = true,
                              .driver = make_driver(test, schedule, log),
                              .again = schedule_command(test, schedule),
-                             .deviations = job.value});
+                             .deviations = deviations});
 }
 
 /// Explores the test, and shows the smallest failure. Returns the exit status.
@@ -93,7 +92,7 @@ int explore_command(const Arguments& args) {
   std::uint64_t operations = 3;
   std::string script, schedule, store = "store";
   const std::vector<Flag> shared =
-      test_flags(options, {"workload", "bin", "node-count", "concurrency", "topology",
+      test_flags(options, {"workload", "bin", "trace", "node-count", "concurrency", "topology",
                            "crash-tolerance", "strict", "consistency-models"});
   const std::vector<Flag> own = {
       with_choices({"nemesis", "FAULT,...", &options.faults, "faults that schedules may contain:"},

@@ -15,6 +15,9 @@ std::vector<Flag> test_flags(TestOptions& test) {
        "program to test (default in virtual time: this repository's solution for the workload, if "
        "any)"},
       {"simulate", "", &test.simulate, "run the nodes in virtual time"},
+      {"trace", "", &test.trace,
+       "trace even nodes that use the node library; slower, but simulates their sleeps, threads "
+       "and clocks"},
       {"node-count", "N", &test.node_count, "number of nodes, which are named n0, n1, ...", 1,
        10'000},
       {"nodes", "NAME,...", &test.node_names,

@@ -1,10 +1,8 @@
 // Runs a trial for the user: saves its files, prints its results, and shrinks a failure.
 
 #include <fmt/format.h>
-#include <sys/mman.h>
 
 #include <iostream>
-#include <span>
 
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cluster/os.hpp"
@@ -24,16 +22,6 @@ void log_network_event(const TestOptions& options, const NetworkEvent& event, Ti
   const char* what = sent ? "send" : event.kind == NetworkEvent::Kind::lost ? "lost" : "recv";
   std::cerr << fmt::format("{:12.3f} ms {} #{} {}\n", glomers::to_ms(event.time - origin), what,
                            event.message_id, dump_json(event.message));
-}
-
-/// Returns a buffer for the last message that was delivered. Forked processes share it, so it
-/// survives a node that crashes the process of its trial.
-std::span<char> last_delivery() {
-  constexpr std::size_t size = 200;
-  static void* const memory =
-      mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANON, -1, 0);
-  if (memory == MAP_FAILED) throw_errno("mmap");
-  return {static_cast<char*>(memory), size};
 }
 
 /// A trial, and the directory that stores its files.
@@ -59,17 +47,13 @@ class SavedTrial {
     hooks.on_network_event = [&](const NetworkEvent& event) {
       log_.observe(event);
       log_network_event(test_.options, event, log_.messages().front().sent);
-      if (event.kind != NetworkEvent::Kind::received || log_.unrecorded_count() > 0) return;
-      const LoggedMessage& message = log_.messages()[event.message_id];
-      std::snprintf(last_delivery().data(), last_delivery().size(), "%s -> %s %s",
-                    message.src.c_str(), message.dest.c_str(), message.body.c_str());
     };
     hooks.node_log = {directory_error_ ? "" : (directory_ / "node-logs").string(),
                       test_.options.log_stderr};
     try {
       run_trial(test_, hooks, trial_);
     } catch (const std::exception& error) {
-      set_error(error);
+      trial_.result = result_of_error(test_, error);
       trial_.result.verdict = Verdict::unknown;  // no exception is the node's fault
       progress.clear();
       save();
@@ -78,8 +62,6 @@ class SavedTrial {
     }
     trial_.result = diagnose(trial_, log_);
   }
-
-  void set_error(const std::exception& error) { trial_.result = result_of_error(test_, error); }
 
   /// Prints and saves the results, and shrinks a failure. Returns the exit status.
   int finish() {
@@ -100,7 +82,7 @@ class SavedTrial {
         {"options", to_json(test_)}, {"again", options_.again}, {"build", build_text()}};
     if (options_.driver) provenance["schedule"] = options_.deviations;
     write_results(directory_, trial_, provenance);
-    if (!log_.messages().empty()) save_events();  // there are none if the trial's process died
+    if (!log_.messages().empty()) save_events();  // there are none if no node started
     write_report(directory_);
   } catch (const std::exception&) {
     std::cout << labeled_line("again", options_.again) << std::flush;
@@ -110,7 +92,11 @@ class SavedTrial {
   void save_events() {
     write_file(directory_ / "history.jsonl", to_jsonl(trial_.history));
     write_file(directory_ / "messages.jsonl.gz", gzip(log_.to_jsonl(trial_.began)));
-    if (trial_.result.passed()) return;
+    if (trial_.result.passed()) {
+      for (const std::string& node : test_.nodes)  // they are large, and only for debugging
+        std::filesystem::remove(directory_ / "node-logs" / (node + ".steps"));
+      return;
+    }
     const Timeline timeline = build_timeline(trial_, log_);
     write_file(directory_ / "timeline.txt", escape_controls(join(timeline.lines, "\n")) + '\n');
     excerpt_ = timeline.excerpt;
@@ -179,18 +165,7 @@ class SavedTrial {
 
 int run_and_show(const Test& test, const SaveOptions& options) {
   SavedTrial saved(test, options);
-  const auto run = [&] {
-    saved.run();
-    return saved.finish();
-  };
-  if (!test.options.simulate) return run();
-
-  // Use a separate process, because a simulated node may crash or never return from a handler.
-  std::ranges::copy("none", last_delivery().begin());
-  const JobResult job = run_job(run);
-  if (job.error.empty()) return job.value;
-  saved.set_error(
-      std::runtime_error(job.error + "\n  the last message delivered: " + last_delivery().data()));
+  saved.run();
   return saved.finish();
 }
 

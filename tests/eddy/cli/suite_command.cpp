@@ -13,7 +13,6 @@
 
 #include "tests/eddy/cli/commands.hpp"
 #include "tests/eddy/cli/suite_rules.hpp"
-#include "tests/eddy/cluster/module.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/report/store.hpp"
 #include "tests/eddy/report/terminal.hpp"

@@ -106,8 +106,7 @@ std::filesystem::path find_program(const std::filesystem::path& directory, const
   std::set<std::tuple<std::size_t, bool, std::filesystem::path>> found;  // best first
   for (const auto& entry : std::filesystem::directory_iterator(directory)) {
     const std::filesystem::path& file = entry.path();
-    if (!entry.is_regular_file() || access(file.c_str(), X_OK) != 0 || file.extension() == ".so")
-      continue;
+    if (!entry.is_regular_file() || access(file.c_str(), X_OK) != 0) continue;
     // In "3.broadcast", what follows the dot is not an extension.
     const bool has_extension = file.extension().string().size() <= 4;
     const std::string name = normalize_name(has_extension ? file.stem() : file.filename());

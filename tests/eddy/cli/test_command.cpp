@@ -48,7 +48,12 @@ std::string format_seeds(const SeedSearchResult& results, const Test& base) {
   std::size_t listed = 0;
   for (const auto& [seed, cause] : results.failed)
     if (++listed <= max_listed_failures) text += labeled_line("failed", "seed {}: {}", seed, cause);
-  if (results.verdict == Verdict::unknown && !results.interrupted)
+  if (!results.unfinished.empty())
+    text += labeled_line("unfinished",
+                         "seed {}: still running long after --time. To run one to its end, replace "
+                         "--time with --seed {} --seeds 1",
+                         join(results.unfinished, ", "), *results.unfinished.begin());
+  else if (results.verdict == Verdict::unknown && !results.interrupted)
     text += labeled_line(
         "verdict", "unknown: too many tests were inconclusive. Choose fewer faults with --nemesis");
   return text;
@@ -74,7 +79,12 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOption
 
   const std::uint64_t seed = results.failed.begin()->first;
   std::cout << "\nseed " << seed << ":" << std::endl;
-  if (run_and_show(tests.test_for_seed(seed), save) == exit_valid)
+  Test test = tests.test_for_seed(seed);
+  if (results.failed_when_traced.contains(seed)) {
+    test = with_tracing(test);
+    std::cout << labeled_line("note", "this test failed only with --trace");
+  }
+  if (run_and_show(test, save) == exit_valid)
     std::cout << labeled_line(
         "note", "this seed failed before, so the program depends on something besides the seed");
   return status;
@@ -176,7 +186,7 @@ int fuzz_command(const Arguments& args) {
   Strings faults = fault_names();
   faults.insert(faults.begin(), "default");
   std::vector<Flag> shared =
-      test_flags(options, {"workload", "bin", "crash-tolerance", "consistency-models"});
+      test_flags(options, {"workload", "bin", "trace", "crash-tolerance", "consistency-models"});
   shared.back().help +=
       " (default: what the node declares, or else read-committed for txn-rw-register and "
       "strict-serializable for txn-list-append)";
@@ -188,7 +198,7 @@ int fuzz_command(const Arguments& args) {
   const std::vector<Flag> own = {
       with_choices({"nemesis", "FAULT,...", &named, nemesis_help}, faults),
       {"time", "SECONDS", &limits.time_s,
-       "stop after this time (no limit if only --seeds is given)", 0.001},
+       "start no test after this time (no limit if only --seeds is given)", 0.001},
       {"seeds", "N", &limits.seeds, "stop after this many tests", 1},
       {"seed", "N", &options.seed, "seed of the first test (default: random)", 0, 0x1p63},
       {"node-count", "N", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};

@@ -115,7 +115,11 @@ bool Cluster::all_are_up() const {
 Strings Cluster::notes() const {
   Strings notes;
   std::set<std::string> seen;  // all nodes run the same program, so skip repeats
+  bool has_exception = false;
   for (const auto& [id, member] : members_) {
+    const std::string& exception = member.host->log().first_exception();
+    if (!exception.empty() && !std::exchange(has_exception, true))
+      notes.push_back(id + " logged an " + abbreviate(exception));
     const std::string note = member.host->note();
     if (!note.empty() && seen.insert(note).second) notes.push_back(id + ' ' + note);
     if (member.sent_init_ok_twice)

@@ -42,6 +42,10 @@ class EventLoop {
   Time max_timer_delay() const { return max_delay_; }
   void reset_max_timer_delay() { max_delay_ = Time(0); }
 
+  /// In virtual time, called regularly while the loop waits for a node that takes real time.
+  /// `activity` is a predicate such as "keeps computing". May be null.
+  std::function<void(const std::string& node, const char* activity)> on_busy;
+
  protected:
   /// Runs the callbacks that are due next.
   virtual void run_once() = 0;

@@ -77,8 +77,8 @@ struct LinkFaults {
   }
 };
 
-/// Lets the explorer control the order of events. The network calls it around each delivery, and an
-/// in-process host around a node's timers.
+/// Lets the explorer control the order of events. The network calls it around each delivery, and a
+/// SteppedHost around a node's timers.
 class Scheduler {
  public:
   /// The fate of a message that its receiver is ready to handle.

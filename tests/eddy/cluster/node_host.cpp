@@ -5,7 +5,9 @@
 #include <iostream>
 #include <utility>
 
+#include "glomers/node.hpp"
 #include "tests/eddy/check/text.hpp"
+#include "tests/eddy/cluster/os.hpp"
 
 namespace eddy {
 namespace {
@@ -43,6 +45,9 @@ void NodeLog::write(std::string_view text) {
     const std::string line = std::exchange(unfinished_, {});
     if (options_.show) std::cerr << fmt::format("{}: {}\n", node_, line);
     if (is_go_library_log(line)) continue;
+    const std::size_t exception = line.find(glomers::uncaught_exception);
+    if (first_exception_.empty() && exception != std::string::npos)
+      first_exception_ = line.substr(exception);
     last_lines_.push_back(line);
     ++lines_since_message_;
     if (lines_since_message_ > max_lines) {
@@ -72,6 +77,68 @@ void NodeHost::fail(const std::string& cause, const std::string& line, FailureKi
     text += (line.empty() ? "; it wrote to stderr: " : "\n  it wrote to stderr: ") +
             join(log_lines, "\n    ");
   throw NodeFailure(id_, text, kind);
+}
+
+void NodeHost::fail_exit(int status, const std::string& unfinished_line) {
+  // SIGKILL comes from the kernel, or from eddy after the node has closed its output.
+  const bool is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+  fail(is_killed ? "closed its standard output, or was killed (out of memory?)"
+                 : describe_exit(status),
+       unfinished_line, FailureKind::death);
+}
+
+std::string NodeHost::format_input(const Message& message) {
+  // Some programs need the id, which Maelstrom adds.
+  return fmt::format(R"({{"body":{},"dest":{},"id":{},"src":{}}})"
+                     "\n",
+                     dump_json(message.body), dump_json(Json(message.dest)), message.id.value_or(0),
+                     dump_json(Json(message.src)));
+}
+
+Message NodeHost::parse_output(const std::string& line) {
+  Message message;
+  bool has_trailing_text = false;
+  try {
+    message = parse_output_line(line, has_trailing_text);
+  } catch (const std::invalid_argument& error) {
+    std::string cause = fmt::format("printed a line that is not a message: {}", error.what());
+    if (!line.starts_with('{'))
+      cause += "\n  standard output is for messages only: print other text to standard error";
+    fail(cause + maelstrom_continues, line);
+  }
+  if (has_trailing_text && note_.empty())
+    note_ =
+        "printed more than one value on a line (are two threads printing at once?); as in "
+        "Maelstrom, only the first counts: " +
+        abbreviate(line);
+  return message;
+}
+
+Message parse_output_line(std::string_view line, bool& has_trailing_text) {
+  const auto reject = [](const std::string& why) { throw std::invalid_argument(why); };
+  has_trailing_text = false;
+  if (line.find_first_not_of(" \t\r") == std::string_view::npos) return {};
+  Json json;
+  try {
+    json = parse_json(line, max_message_nesting, &has_trailing_text);
+  } catch (const JsonError& error) {
+    reject(fmt::format("{} at byte {} of {}", error.what(), error.byte + 1, line.size()));
+  }
+  if (!json.is_object()) reject("a message is an object, got " + std::string(json.type_name()));
+  for (const char* const name : {"src", "dest"}) {
+    const Json* const value = find_ptr(json, name);
+    if (!value) reject(fmt::format("field '{}' is missing", name));
+    if (!value->is_string())
+      reject(fmt::format("field '{}' must be a string, got {}", name, short_json(*value)));
+  }
+  for (const auto& [name, value] : json.items()) {
+    if (name == "id" && !is_integer(value))
+      reject("field 'id' must be an integer, got " + short_json(value));
+    if (name != "src" && name != "dest" && name != "body" && name != "id")
+      reject(fmt::format("unknown field '{}' (expected src, dest, body or id)", name));
+  }
+  return {json["src"], json["dest"],
+          json.contains("body") ? std::move(json["body"]) : Json::object()};
 }
 
 }  // namespace eddy

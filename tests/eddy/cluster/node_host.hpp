@@ -18,7 +18,12 @@
 namespace eddy {
 
 /// The failures that diagnosis and shrinking treat specially.
-enum class FailureKind { death, endless_computation, flood, other };
+enum class FailureKind {
+  death,
+  stuck,  ///< blocked, or in an infinite loop
+  flood,
+  other
+};
 
 /// A node exited, failed to start, or violated the protocol. what() is a message for the user.
 struct NodeFailure : std::runtime_error {
@@ -60,6 +65,9 @@ class NodeLog {
   /// stack trace, others after it. Omits the routine logging of Maelstrom's Go library.
   std::deque<std::string> last_lines() const;
 
+  /// Returns the first line in which the node library logged an uncaught exception, or "".
+  const std::string& first_exception() const { return first_exception_; }
+
  private:
   std::string node_;
   Options options_;
@@ -67,9 +75,10 @@ class NodeLog {
   std::string unfinished_;
   std::deque<std::string> last_lines_;
   std::size_t lines_since_message_ = 0;
+  std::string first_exception_;
 };
 
-/// Runs a node, either in a process of its own or in eddy's.
+/// Runs one node.
 class NodeHost {
  public:
   /// Called for each message that the node sends.
@@ -80,6 +89,7 @@ class NodeHost {
   virtual ~NodeHost() = default;
 
   const std::string& id() const { return id_; }
+  const NodeLog& log() const { return log_; }
 
   /// Starts the node. Only its files survive from earlier starts.
   virtual void start() = 0;
@@ -99,7 +109,7 @@ class NodeHost {
   /// Returns how many delivered messages are waiting for room in the node's input pipe.
   virtual std::size_t unread_messages() const { return 0; }
   /// Returns a warning to print after the node's name, or "".
-  virtual std::string note() const { return ""; }
+  virtual std::string note() const { return note_; }
 
   /// Throws a NodeFailure that shows the cause, any offending output, and the end of the log.
   [[noreturn]] void fail(const std::string& cause, const std::string& line = "",
@@ -109,10 +119,26 @@ class NodeHost {
   /// Appends the node's new output to the log.
   virtual void read_log() {}
 
+  /// Returns the message as a line of the node's input, with its newline.
+  static std::string format_input(const Message& message);
+  /// Returns the message in a line of the node's output, or calls fail().
+  Message parse_output(const std::string& line);
+  /// Calls fail() for a process that has ended with this status of waitpid().
+  [[noreturn]] void fail_exit(int status, const std::string& unfinished_line);
+
   const std::string id_;
   NodeLog log_;
   const OnMessage on_message_;
+
+ private:
+  std::string note_;
 };
+
+/// Parses a line of a node's output by Maelstrom's rules: an object with the strings `src` and
+/// `dest`, any `body`, an optional integer `id`, and no other field. Ignores text after the object,
+/// and sets `has_trailing_text` if there is any. An empty line yields an empty `src` and `dest`.
+/// Throws std::invalid_argument.
+Message parse_output_line(std::string_view line, bool& has_trailing_text);
 
 /// Creates the host of the node with this id.
 using MakeHost =

@@ -4,7 +4,9 @@
 #include <sys/resource.h>
 #ifdef __APPLE__
 #include <crt_externs.h>
+#include <libproc.h>
 #include <mach-o/dyld.h>
+#include <mach/mach_time.h>
 #include <sys/event.h>
 #include <sys/syslimits.h>
 #else
@@ -19,7 +21,9 @@
 #include <cstdlib>
 #include <cstring>
 #include <ctime>
+#include <fstream>
 #include <iostream>
+#include <utility>
 
 namespace eddy {
 namespace {
@@ -29,6 +33,61 @@ void end_with_parent() {
 #ifndef __APPLE__
   prctl(PR_SET_PDEATHSIG, SIGKILL);
 #endif
+}
+
+/// Has Linux kill the group that this process leads, including its children, once the pipe has no
+/// writer. eddy is the only writer, so this works even if eddy gets SIGKILL.
+void kill_group_on_hangup([[maybe_unused]] int read_end) {
+#ifndef __APPLE__
+  fcntl(read_end, F_SETOWN, -getpid());
+  fcntl(read_end, F_SETSIG, SIGKILL);
+  fcntl(read_end, F_SETFL, O_ASYNC);
+  fcntl(read_end, F_SETFD, 0);  // it stays open in the program
+#endif
+}
+
+char** environment() {
+#ifdef __APPLE__
+  return *_NSGetEnviron();
+#else
+  return environ;
+#endif
+}
+
+std::vector<char*> c_strings(Strings& strings) {
+  std::vector<char*> pointers;
+  for (std::string& each : strings) pointers.push_back(each.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+[[noreturn]] void exec_with(char** words, char** variables, StandardStreams streams) {
+  end_with_parent();
+  setpgid(0, 0);
+  signal(SIGPIPE, SIG_DFL);
+  dup2(streams.input, STDIN_FILENO);
+  dup2(streams.output, STDOUT_FILENO);
+  dup2(streams.errors, STDERR_FILENO);
+  execve(words[0], words, variables);
+  dprintf(STDERR_FILENO, "cannot run %s: %s%s\n", words[0], std::strerror(errno),
+          errno == ENOENT ? " (is its #! line wrong?)" : "");
+  _exit(127);
+}
+
+/// Starts a program, and returns what fork() returns. A search starts thousands of nodes, so this
+/// avoids copying eddy where it can. posix_spawn() could not make the program end with eddy.
+pid_t spawn(char** words, char** variables, StandardStreams streams, const char* directory,
+            int lifeline) {
+#ifdef __APPLE__
+  const pid_t pid = fork();
+#else
+  const pid_t pid = vfork();
+#endif
+  if (pid != 0) return pid;
+  kill_group_on_hangup(lifeline);
+  if (chdir(directory) == 0) exec_with(words, variables, streams);
+  dprintf(streams.errors, "cannot enter %s: %s\n", directory, std::strerror(errno));
+  _exit(127);
 }
 
 /// Recursively gives the owner full access to directories. Does not follow symbolic links.
@@ -93,6 +152,23 @@ void release_free_memory() {
 #endif
 }
 
+#ifdef __APPLE__
+OneProcessor::OneProcessor() = default;
+OneProcessor::~OneProcessor() = default;
+#else
+OneProcessor::OneProcessor() {
+  sched_getaffinity(0, sizeof before_, &before_);
+  cpu_set_t only;
+  CPU_ZERO(&only);
+  CPU_SET(static_cast<std::size_t>(sched_getcpu()), &only);
+  sched_setaffinity(0, sizeof only, &only);
+}
+
+OneProcessor::~OneProcessor() {
+  sched_setaffinity(0, sizeof before_, &before_);
+}
+#endif
+
 void catch_interrupts() {
   for (const int signal_number : {SIGINT, SIGTERM, SIGHUP})
     if (signal(signal_number, on_interrupt) == SIG_IGN)
@@ -108,19 +184,7 @@ bool clear_interrupt() {
 }
 
 void exec_program(Strings command, StandardStreams streams) {
-  end_with_parent();
-  setpgid(0, 0);
-  signal(SIGPIPE, SIG_DFL);
-  dup2(streams.input, STDIN_FILENO);
-  dup2(streams.output, STDOUT_FILENO);
-  dup2(streams.errors, STDERR_FILENO);
-  std::vector<char*> words;
-  for (std::string& word : command) words.push_back(word.data());
-  words.push_back(nullptr);
-  execv(words[0], words.data());
-  dprintf(STDERR_FILENO, "cannot run %s: %s%s\n", words[0], std::strerror(errno),
-          errno == ENOENT ? " (is its #! line wrong?)" : "");
-  _exit(127);
+  exec_with(c_strings(command).data(), environment(), streams);
 }
 
 ChildProcess::ChildProcess(const std::function<int()>& main) {
@@ -137,14 +201,20 @@ ChildProcess::ChildProcess(const std::function<int()>& main) {
   }
 }
 
-ChildProcess::ChildProcess(const Strings& command, StandardStreams streams,
-                           const fs::path& directory)
-    : ChildProcess([&] {
-        if (chdir(directory.c_str()) == 0) exec_program(command, streams);
-        dprintf(streams.errors, "cannot enter %s: %s\n", directory.c_str(), std::strerror(errno));
-        return 127;
-      }) {
+ChildProcess::ChildProcess(Strings command, StandardStreams streams, const fs::path& directory,
+                           std::string variable) {
+  signal(SIGCHLD, SIG_DFL);
+  std::vector<char*> variables;
+  if (!variable.empty()) variables.push_back(variable.data());
+  for (char** each = environment(); *each; ++each) variables.push_back(*each);
+  variables.push_back(nullptr);
+  const Pipe lifeline = make_pipe();
+  pid_ = spawn(c_strings(command).data(), variables.data(), streams, directory.c_str(),
+               lifeline.read_end);
+  if (pid_ < 0) throw_errno("fork");
   setpgid(pid_, pid_);  // also in the parent, since the child may not have run yet
+  close(lifeline.read_end);
+  lifeline_fd_ = lifeline.write_end;
 }
 
 bool ChildProcess::has_exited() const {
@@ -153,6 +223,29 @@ bool ChildProcess::has_exited() const {
   return status_ ||
          waitid(P_PID, static_cast<id_t>(pid_), &exited, WEXITED | WNOHANG | WNOWAIT) != 0 ||
          exited.si_pid != 0;
+}
+
+ChildProcess::Activity ChildProcess::activity() const {
+#ifdef __APPLE__
+  proc_taskinfo task = {};
+  proc_pidinfo(pid_, PROC_PIDTASKINFO, 0, &task, sizeof task);
+  mach_timebase_info_data_t unit = {};
+  mach_timebase_info(&unit);
+  const std::uint64_t ticks = task.pti_total_user + task.pti_total_system;
+  return {task.pti_threadnum, task.pti_numrunning > 0, Time(ticks * unit.numer / unit.denom)};
+#else
+  Activity activity = {.cpu_time = cpu_time(pid_)};
+  std::error_code ignored;  // threads may exit meanwhile
+  for (fs::directory_iterator it("/proc/" + std::to_string(pid_) + "/task", ignored), end;
+       it != end; it.increment(ignored)) {
+    std::string stat;  // "ID (NAME) STATE ...": see proc(5)
+    std::getline(std::ifstream(it->path() / "stat"), stat);
+    const std::string state = stat.substr(stat.rfind(')') + 1, 2);
+    ++activity.thread_count;
+    activity.is_runnable |= state == " R" || state == " D" || state == " t";
+  }
+  return activity;
+#endif
 }
 
 void ChildProcess::send_signal(int signal_number) const {
@@ -169,8 +262,24 @@ int ChildProcess::terminate(Time grace_period) {
     usleep(pause_us);
   kill(pid_, SIGKILL);
   kill(-pid_, SIGKILL);
+  if (lifeline_fd_ >= 0) close(std::exchange(lifeline_fd_, -1));
   return status_.emplace(wait_for_child(pid_));
 }
+
+std::string describe_exit(int status) {
+  if (WIFEXITED(status)) return "exited with status " + std::to_string(WEXITSTATUS(status));
+  const int number = WTERMSIG(status);
+  return "was killed by signal " + std::to_string(number) + " (" + strsignal(number) + ')';
+}
+
+#ifndef __APPLE__
+Time cpu_time(pid_t pid) {
+  clockid_t clock = {};
+  timespec used = {};
+  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &used);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
+}
+#endif
 
 int wait_for_child(pid_t pid, int options) {
   int status = 0;

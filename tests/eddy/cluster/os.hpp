@@ -4,6 +4,7 @@
 // directories that they use. os.cpp contains the differences between Linux and macOS.
 
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -35,6 +36,21 @@ void raise_open_file_limit();
 /// Returns free heap memory to the system. Starting a node forks this process, which takes time in
 /// proportion to its size.
 void release_free_memory();
+
+/// While this object lives, this process and its new children share one processor. Processes that
+/// take turns then never have to wake another processor. Has no effect on macOS.
+class OneProcessor {
+ public:
+  OneProcessor();
+  ~OneProcessor();
+  OneProcessor(const OneProcessor&) = delete;
+  OneProcessor& operator=(const OneProcessor&) = delete;
+
+#ifndef __APPLE__
+ private:
+  cpu_set_t before_;
+#endif
+};
 
 /// Thrown by code that stops early because is_interrupted() is true, such as EventLoop::run().
 struct Interrupted : std::runtime_error {
@@ -68,14 +84,24 @@ class ChildProcess {
   /// Calls `main` in a copy of this process, which exits with the result and runs no destructors.
   /// The copy stays in eddy's process group, so Ctrl-C and Ctrl-Z reach it.
   explicit ChildProcess(const std::function<int()>& main);
-  /// Runs a program in `directory`; see exec_program().
-  ChildProcess(const Strings& command, StandardStreams streams, const fs::path& directory = ".");
+  /// Runs a program in `directory`; see exec_program(). `variable`, if given as NAME=VALUE, is
+  /// added to its environment.
+  ChildProcess(Strings command, StandardStreams streams, const fs::path& directory = ".",
+               std::string variable = "");
   ~ChildProcess() { terminate(); }
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
   pid_t pid() const { return pid_; }
   bool has_exited() const;
+
+  struct Activity {
+    int thread_count = 0;
+    bool is_runnable = false;  ///< a thread runs, or waits for a processor, a disk or a debugger
+    Time cpu_time{0};
+  };
+  Activity activity() const;
+
   /// Sends a signal to the process and to the group that it started, even if it has left the group.
   void send_signal(int signal_number) const;
 
@@ -86,7 +112,14 @@ class ChildProcess {
  private:
   pid_t pid_;
   std::optional<int> status_;
+  int lifeline_fd_ = -1;  ///< see kill_group_on_hangup()
 };
+
+/// Describes a status of waitpid(), as in "exited with status 3".
+std::string describe_exit(int status);
+
+/// Returns the CPU time that a process has used. Linux only.
+Time cpu_time(pid_t pid);
 
 /// How long a forked eddy may take to clean up after SIGTERM.
 constexpr Time cleanup_period = std::chrono::seconds(10);

@@ -4,7 +4,6 @@
 #include <poll.h>
 
 #include <algorithm>
-#include <cstring>
 #include <fstream>
 
 #include "tests/eddy/check/json.hpp"
@@ -87,10 +86,7 @@ void ProcessHost::resume() {
 void ProcessHost::deliver(const Message& message) {
   if (input_fd_ < 0) return;
   log_.on_message();
-  // Some programs need the id, which Maelstrom adds.
-  const auto& [src, dest, body, id] = message;
-  to_write_ += dump_json({{"id", id.value_or(0)}, {"src", src}, {"dest", dest}, {"body", body}});
-  to_write_ += '\n';
+  to_write_ += format_input(message);
   ++unwritten_lines_;
   const std::size_t waiting = to_write_.size() - written_;
   if (waiting > max_unread_input_bytes)
@@ -117,30 +113,11 @@ void ProcessHost::read_output() {
   const std::size_t searched = partial_line_.size();
   const bool has_ended = !read_available(output_fd_, partial_line_);
   if (partial_line_.find('\n', searched) != std::string::npos)
-    for (const std::string& line : take_lines(partial_line_)) handle_line(line);
+    for (const std::string& line : take_lines(partial_line_)) on_message_(parse_output(line));
   if (partial_line_.size() > max_output_line_bytes)
     fail(fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
          partial_line_);
   if (has_ended) handle_exit();
-}
-
-void ProcessHost::handle_line(const std::string& line) {
-  Message message;
-  bool has_trailing_text = false;
-  try {
-    message = parse_output_line(line, has_trailing_text);
-  } catch (const std::invalid_argument& error) {
-    std::string cause = fmt::format("printed a line that is not a message: {}", error.what());
-    if (!line.starts_with('{'))
-      cause += "\n  standard output is for messages only: print other text to standard error";
-    fail(cause + maelstrom_continues, line);
-  }
-  if (has_trailing_text && note_.empty())
-    note_ =
-        "printed more than one value on a line (are two threads printing at once?); as in "
-        "Maelstrom, only the first counts: " +
-        abbreviate(line);
-  on_message_(std::move(message));
 }
 
 void ProcessHost::read_log() {
@@ -152,16 +129,10 @@ void ProcessHost::read_log() {
 /// Handles the remaining output of a process that has exited, and then reports the exit.
 void ProcessHost::handle_exit() {
   read_pending(output_fd_, partial_line_);
-  for (const std::string& line : take_lines(partial_line_)) handle_line(line);
+  for (const std::string& line : take_lines(partial_line_)) on_message_(parse_output(line));
   if (!is_running()) return;  // a fault has killed it meanwhile
   const std::string line = partial_line_;
-  const int status = shut_down(/*is_exiting=*/true);  // the output closes just before the exit
-  const auto die = [&](const std::string& cause) { fail(cause, line, FailureKind::death); };
-  if (WIFEXITED(status)) die(fmt::format("exited with status {}", WEXITSTATUS(status)));
-  const int signal_number = WTERMSIG(status);
-  if (signal_number == SIGKILL)  // by end_process(), or by the kernel
-    die("closed its standard output, or was killed (out of memory?)");
-  die(fmt::format("was killed by signal {} ({})", signal_number, strsignal(signal_number)));
+  fail_exit(shut_down(/*is_exiting=*/true), line);  // the output closes just before the exit
 }
 
 void ProcessHost::close_file(int& fd) {
@@ -169,33 +140,6 @@ void ProcessHost::close_file(int& fd) {
   loop_.unwatch(fd);
   close(fd);
   fd = -1;
-}
-
-Message parse_output_line(std::string_view line, bool& has_trailing_text) {
-  const auto reject = [](const std::string& why) { throw std::invalid_argument(why); };
-  has_trailing_text = false;
-  if (line.find_first_not_of(" \t\r") == std::string_view::npos) return {};
-  Json json;
-  try {
-    json = parse_json(line, max_message_nesting, &has_trailing_text);
-  } catch (const JsonError& error) {
-    reject(fmt::format("{} at byte {} of {}", error.what(), error.byte + 1, line.size()));
-  }
-  if (!json.is_object()) reject("a message is an object, got " + std::string(json.type_name()));
-  for (const char* const name : {"src", "dest"}) {
-    const Json* const value = find_ptr(json, name);
-    if (!value) reject(fmt::format("field '{}' is missing", name));
-    if (!value->is_string())
-      reject(fmt::format("field '{}' must be a string, got {}", name, short_json(*value)));
-  }
-  for (const auto& [name, value] : json.items()) {
-    if (name == "id" && !is_integer(value))
-      reject("field 'id' must be an integer, got " + short_json(value));
-    if (name != "src" && name != "dest" && name != "body" && name != "id")
-      reject(fmt::format("unknown field '{}' (expected src, dest, body or id)", name));
-  }
-  return {json["src"], json["dest"],
-          json.contains("body") ? std::move(json["body"]) : Json::object()};
 }
 
 }  // namespace eddy

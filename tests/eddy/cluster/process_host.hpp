@@ -28,7 +28,6 @@ class ProcessHost : public NodeHost {
   void deliver(const Message& message) override;
   bool has_read_all() const { return to_write_.empty() && bytes_in(input_fd_) == 0; }
   std::size_t unread_messages() const override { return unwritten_lines_; }
-  std::string note() const override { return note_; }
 
  protected:
   Time now() const { return loop_.now(); }
@@ -45,7 +44,6 @@ class ProcessHost : public NodeHost {
  private:
   bool is_running() const { return output_fd_ >= 0; }
   int shut_down(bool is_exiting);
-  void handle_line(const std::string& line);
   void handle_exit();
   void close_file(int& fd);
 
@@ -62,13 +60,6 @@ class ProcessHost : public NodeHost {
   std::string to_write_;
   std::size_t written_ = 0;   ///< bytes of to_write_ already written
   std::string partial_line_;  ///< output after the last newline
-  std::string note_;
 };
-
-/// Parses a line of a node's output by Maelstrom's rules: an object with the strings `src` and
-/// `dest`, any `body`, an optional integer `id`, and no other field. Ignores text after the object,
-/// and sets `has_trailing_text` if there is any. An empty line yields an empty `src` and `dest`.
-/// Throws std::invalid_argument.
-Message parse_output_line(std::string_view line, bool& has_trailing_text);
 
 }  // namespace eddy

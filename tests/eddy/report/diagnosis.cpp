@@ -269,8 +269,7 @@ void explain_timeouts(const Trial& trial, TrialResult& result) {
 
 /// If a node died, appends the last message that it received to the error.
 void add_last_message(const MessageLog& log, TrialResult& result) {
-  if (!result.ended_by(FailureKind::death) && !result.ended_by(FailureKind::endless_computation))
-    return;
+  if (!result.ended_by(FailureKind::death) && !result.ended_by(FailureKind::stuck)) return;
   Explanation& failure = result.explanations.front();
   const LoggedMessage* last = nullptr;
   for (const LoggedMessage& message : log.messages())

@@ -31,12 +31,7 @@ class ProgressMonitor {
     last_types_[message.dest] = type_of(message.body);
   }
 
-  /// Called while a thread of the node runs without making system calls.
-  void on_computing(const std::string& node) { sample(node, "keeps computing"); }
-
- private:
-  using Clock = std::chrono::steady_clock;
-
+  /// Shows the progress if it is time to. `activity` is what the node is doing right now.
   void sample(const std::string& node, const char* activity) {
     const Clock::time_point now = Clock::now();
     if (now - shown_ < 500ms) return;
@@ -47,6 +42,9 @@ class ProgressMonitor {
     shown_ = now;
     virtual_shown_ = loop_.now();
   }
+
+ private:
+  using Clock = std::chrono::steady_clock;
 
   const EventLoop& loop_;
   Show show_;

@@ -74,9 +74,9 @@ ChecksByName check_nodes_and_messages(const Trial& trial) {
     if (!holds.value_or(true)) checks[name].add(name, otherwise);
   };
   expect("quiescence", trial.quiescent,
-         "nodes and services still sent messages 60 s after the last operation. If the nodes send "
-         "heartbeats, set Program::has_heartbeats. Probes for a crashed node must back off to a "
-         "few per second.");
+         "nodes and services still sent messages 60 s after the last operation, although the "
+         "program declares `becomes_quiescent`. Probes for a crashed node must back off to a few "
+         "per second.");
   expect("convergence", trial.converged,
          "120 s after the last operation, nodes returned different values or did not reply.");
   // Only for partitions does the history record which links worked. Under targeted ones, a node may

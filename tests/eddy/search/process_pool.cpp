@@ -1,6 +1,5 @@
 #include "tests/eddy/search/process_pool.hpp"
 
-#include <fmt/format.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/wait.h>
@@ -8,7 +7,6 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <cstring>
 #include <iostream>
 #include <map>
 #include <memory>
@@ -23,12 +21,6 @@ namespace {
 
 constexpr int interrupted_status = 130;
 
-std::string describe_exit(int status) {
-  if (WIFEXITED(status)) return fmt::format("a node called exit({})", WEXITSTATUS(status));
-  if (WTERMSIG(status) == SIGPROF) return "a node never returned from a handler";
-  return std::string("the process that ran the test crashed: ") + strsignal(WTERMSIG(status));
-}
-
 class Pool {
  public:
   Pool(std::uint64_t count, std::uint64_t processes, const Job& job, const OnResult& on_result)
@@ -41,13 +33,17 @@ class Pool {
     for (const Process& process : processes_) process.child->terminate(cleanup_period);
   }
 
-  void run(const std::function<void()>& on_wait) {
+  void run(const OnWait& on_wait) {
     for (std::uint64_t first = 0; first < step_; ++first) start(first);
     bool has_forwarded_interrupt = false;  // a second signal would prevent the cleanup
     while (!processes_.empty()) {
       std::vector<pollfd> fds;
-      for (const Process& process : processes_) fds.push_back({process.results_fd, POLLIN, 0});
-      on_wait();
+      std::vector<std::uint64_t> running;
+      for (const Process& process : processes_) {
+        fds.push_back({process.results_fd, POLLIN, 0});
+        running.push_back(process.next);
+      }
+      if (on_wait) on_wait(running);
       const bool has_results = poll(fds.data(), fds.size(), 1000) > 0;
       if (is_interrupted() && !has_forwarded_interrupt) {
         has_forwarded_interrupt = true;
@@ -82,6 +78,7 @@ class Pool {
       Json line;
       try {
         line["value"] = job_(number);
+        if (line["value"].is_null()) return 0;
       } catch (const Interrupted&) {
         return interrupted_status;
       } catch (const UsageError& error) {
@@ -116,11 +113,12 @@ class Pool {
     processes_.erase(processes_.begin() + static_cast<std::ptrdiff_t>(i));
     close(process.results_fd);
     const int status = process.child->terminate(cleanup_period);
-    if (process.next >= count_) return true;
+    if (status == 0 || process.next >= count_) return true;
     if (is_interrupted() || (WIFEXITED(status) && WEXITSTATUS(status) == interrupted_status))
       throw Interrupted();
     start(process.next + step_);
-    return on_result_(process.next, {nullptr, describe_exit(status)});
+    return on_result_(process.next,
+                      {nullptr, "the process that ran the test " + describe_exit(status)});
   }
 
   std::uint64_t count_;
@@ -133,7 +131,7 @@ class Pool {
 }  // namespace
 
 void run_jobs(std::uint64_t count, std::uint64_t processes, const Job& job,
-              const OnResult& on_result, const std::function<void()>& on_wait) {
+              const OnResult& on_result, const OnWait& on_wait) {
   Pool(count, processes, job, on_result).run(on_wait);
 }
 

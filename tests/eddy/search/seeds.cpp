@@ -6,26 +6,32 @@
 #include <chrono>
 
 #include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {
 
 // The pool's processes send their results as JSON.
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedSearchResult, notes, passed, inconclusive, failed, load_s,
-                                   operation_count, faults, strict_only)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedSearchResult, notes, passed, inconclusive, failed,
+                                   failed_when_traced, load_s, operation_count, faults, strict_only)
 
 namespace {
+
+/// How many tests of fuzzing run both in lockstep and traced.
+constexpr std::uint64_t traced_test_count = 3;
+
+/// Thrown to stop the tests that are still running at the end of the overtime.
+struct OutOfTime {};
 
 /// Returns the results of this one seed.
 SeedSearchResult run_seed(const Test& test, const OnProgress& on_progress) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
   const std::string prefix = fmt::format("seed {}: ", test.options.seed);
   TrialHooks hooks;
-  if (test.hosting == Hosting::traced)  // in modules, measuring progress would slow down the search
-    hooks.on_progress = [&](const std::string& line) {
-      if (std::chrono::steady_clock::now() >= slow_after) on_progress(prefix + line);
-    };
+  hooks.on_progress = [&](const std::string& line) {
+    if (std::chrono::steady_clock::now() >= slow_after) on_progress(prefix + line);
+  };
   Trial trial;
   run_trial(test, hooks, trial);
 
@@ -47,10 +53,21 @@ SeedSearchResult run_seed(const Test& test, const OnProgress& on_progress) {
   return seed;
 }
 
+/// Like run_seed(), but if the test does not fail in lockstep, also runs it traced.
+SeedSearchResult run_seed_both_ways(const Test& test, const OnProgress& on_progress) {
+  SeedSearchResult seed = run_seed(test, on_progress);
+  if (!seed.failed.empty()) return seed;
+  SeedSearchResult traced = run_seed(with_tracing(test), on_progress);
+  if (traced.failed.empty()) return seed;
+  traced.failed_when_traced = {test.options.seed};
+  return traced;
+}
+
 void add_seed(SeedSearchResult seed, SeedSearchResult& total) {
   total.passed += seed.passed;
   total.inconclusive.merge(seed.inconclusive);
   total.failed.merge(seed.failed);
+  total.failed_when_traced.merge(seed.failed_when_traced);
   total.strict_only.merge(seed.strict_only);
   if (total.notes.empty()) total.notes = seed.notes;
   total.load_s += seed.load_s;
@@ -73,7 +90,7 @@ void conclude(const SeedTests& tests, SeedSearchResult& results) {
           "clients (--concurrency 20n), shorter faults (--nemesis-interval), or a longer test.";
     results.inconclusive.clear();
   }
-  if (!is_enough) results.verdict = Verdict::unknown;
+  if (!is_enough || !results.unfinished.empty()) results.verdict = Verdict::unknown;
   if (!results.failed.empty()) results.verdict = Verdict::invalid;
 }
 
@@ -100,21 +117,42 @@ FaultKinds draw_fuzz_faults(const FaultKinds& allowed, Random& random) {
 
 SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
                               const OnProgress& on_progress) {
-  const auto started = std::chrono::steady_clock::now();
   SeedSearchResult results;
+  bool also_traces = tests.kind == SearchKind::fuzz && tests.base.hosting == Hosting::lockstep;
+  Strings notes;
+  if (const std::string why = also_traces ? why_not_traced(tests.base.program) : ""; !why.empty()) {
+    also_traces = false;
+    notes = {
+        "no test was traced, so bugs that involve sleeps, threads or the system's clock go "
+        "unnoticed: " +
+        why};
+  }
+
+  const auto started = std::chrono::steady_clock::now();
+  const auto is_past = [&](double seconds) {
+    const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - started;
+    return limits.time_s > 0 && elapsed.count() >= seconds;
+  };
+  const std::uint64_t first_seed = tests.base.options.seed;
   const auto job = [&](std::uint64_t i) {
-    return Json(run_seed(tests.test_for_seed(tests.base.options.seed + i), on_progress));
+    if (i >= limits.processes && is_past(limits.time_s)) return Json();
+    const Test test = tests.test_for_seed(first_seed + i);
+    const bool both_ways =
+        also_traces && i < traced_test_count && test.hosting == Hosting::lockstep;
+    return Json(both_ways ? run_seed_both_ways(test, on_progress) : run_seed(test, on_progress));
   };
   const auto on_result = [&](std::uint64_t i, const JobResult& result) {
     if (result.error.empty())
       add_seed(result.value.get<SeedSearchResult>(), results);
     else
-      results.failed[tests.base.options.seed + i] = result.error;
-    const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - started;
-    if (limits.time_s > 0 && elapsed.count() >= limits.time_s) return false;
+      results.failed[first_seed + i] = result.error;
     return limits.keep_going || results.failed.empty();
   };
-  const auto on_wait = [&] {
+  const auto on_wait = [&](const std::vector<std::uint64_t>& running) {
+    if (is_past(limits.time_s + std::max(limits.time_s, limits.min_overtime_s))) {
+      for (const std::uint64_t i : running) results.unfinished.insert(first_seed + i);
+      throw OutOfTime();
+    }
     const std::string of_all = limits.time_s > 0 ? "" : fmt::format(" of {}", limits.seeds);
     on_progress(fmt::format("{}: {}{} tests passed, {} failed", tests.base.options.workload,
                             results.passed, of_all, results.failed.size()));
@@ -123,7 +161,9 @@ SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
     run_jobs(limits.seeds, limits.processes, job, on_result, on_wait);
   } catch (const Interrupted&) {
     results.interrupted = true;
+  } catch (const OutOfTime&) {
   }
+  results.notes.insert(results.notes.end(), notes.begin(), notes.end());
   conclude(tests, results);
   return results;
 }

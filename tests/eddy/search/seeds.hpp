@@ -28,13 +28,18 @@ struct SeedLimits {
   std::uint64_t seeds = 1;
   bool keep_going = false;  ///< continue after a seed fails
   std::uint64_t processes = 1;
-  double time_s = 0;  ///< stop at the first result after this much real time; 0 means no limit
+  /// No test begins after this much real time; 0 means no limit. Those that are running get as
+  /// much time again, or at least `min_overtime_s`.
+  double time_s = 0;
+  double min_overtime_s = 15;  ///< enough to detect a node that is stuck
 };
 
 struct SeedSearchResult : SearchResult {
   std::uint64_t passed = 0;
   std::set<std::uint64_t> inconclusive;
   std::map<std::uint64_t, std::string> failed;  ///< why each of these seeds failed
+  std::set<std::uint64_t> failed_when_traced;   ///< those of them that had passed in lockstep
+  std::set<std::uint64_t> unfinished;           ///< the time limit stopped their tests
 
   // Coverage of the seeds that passed.
   double load_s = 0;  ///< in virtual time
@@ -47,7 +52,10 @@ struct SeedSearchResult : SearchResult {
 
 /// Runs the tests of consecutive seeds in parallel, in virtual time. If a sweep has too many
 /// inconclusive seeds, they count as failed, because the user chose the test and can improve it.
-/// A forked process also calls `on_progress` while it runs a slow traced test.
+/// A forked process also calls `on_progress` while it runs a slow test.
+///
+/// Lockstep does not simulate a node's sleeps, threads and clocks, so fuzzing runs its first few
+/// tests a second time, traced.
 SeedSearchResult search_seeds(
     const SeedTests& tests, const SeedLimits& limits,
     const OnProgress& on_progress = [](const std::string&) {});

@@ -5,8 +5,11 @@
 #endif
 #include <glomers/testing.hpp>
 
+#include "counter.hpp"
+
 TEST_CASE("a counter counts") {
-  glomers::TestNode t(glomers::node_program());
+  glomers::TestNode t;
+  Counter counter(t.node());
   t.init("n0", {"n0"});
   for (int i = 0; i < 2; ++i) t.request({{"type", "add"}, {"delta", 3}});
   CHECK(t.request({{"type", "read"}}).at("value") == 6);

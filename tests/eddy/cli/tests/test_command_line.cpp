@@ -181,7 +181,7 @@ TEST_CASE("a checker's mistake is never inconclusive, whatever it is called") {
   CommandLine eddy;
   eddy.write("workload", R"(#!/bin/sh
     [ $1 = check ] && echo 'stats: they are wrong' || yes '{"type": "echo", "echo": 1}')");
-  CHECK(eddy.run(simulated + "-w ./workload --nemesis skew --seeds 2 --no-shrink") == 1);
+  CHECK(eddy.run(simulated + "-w ./workload --nemesis skew --seeds 2 --jobs 1 --no-shrink") == 1);
   CHECK(contains(eddy.output(), "failed      seed 1: stats"));
   CHECK(contains(eddy.output(), ": they are wrong"));
 }
@@ -283,8 +283,8 @@ TEST_CASE("many seeds can be run, even if each of them ends the process") {
   CHECK(contains(eddy.output(), "10 passed, 0 inconclusive, 0 failed"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 6 --keep-going -- --bug exit") == 1);
   CHECK(contains(eddy.output(), " 0 passed, 0 inconclusive, 6 failed"));
-  CHECK(contains(eddy.output(), "seed 6: a node called exit("));
-  CHECK(contains(eddy.output(), R"(the last message delivered: c1 -> n0 {"echo":)"));
+  CHECK(contains(eddy.output(), "seed 6: node n0 exited with status 3"));
+  CHECK(contains(eddy.output(), R"(that it received, from c1: {"echo":)"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --no-shrink -- --bug wrong-echo") == 1);
   CHECK_FALSE(contains(eddy.output(), "smallest"));
 }
@@ -297,7 +297,7 @@ TEST_CASE("an exploration that is interrupted says what it has covered") {
   CHECK(contains(eddy.output(), "schedules run"));
 }
 
-TEST_CASE("a schedule is run in a process of its own") {
+TEST_CASE("a single schedule can be run") {
   CommandLine eddy;
   // The network is whole only when the last of two cuts has ended.
   CHECK(eddy.run("explore -w broadcast --strict --nemesis partition --node-count 2 --window 12000 "
@@ -306,7 +306,7 @@ TEST_CASE("a schedule is run in a process of its own") {
 
   const std::string one = "explore -w echo --bin " EDDY_BROKEN_NODE " --script 'n0 echo 1' ";
   CHECK(eddy.run(one + "--schedule regular -- --bug exit") == 1);
-  CHECK(contains(eddy.output(), "a node called exit(3)"));
+  CHECK(contains(eddy.output(), "exited with status 3"));
   CHECK(eddy.run(one + "--nemesis loss --schedule 0:lost") == 254);
 }
 

@@ -2,8 +2,8 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
-#include "tests/eddy/cluster/in_process_host.hpp"
 #include "tests/eddy/cluster/nemesis.hpp"
+#include "tests/linked_host.hpp"
 
 using namespace eddy;
 
@@ -38,8 +38,8 @@ Json draw_fault(FaultKind kind, int count, Random& random) {
   Network network(loop, Random(1), {});
   Cluster cluster(loop, network, nodes(count),
                   [&](const std::string& node, NodeHost::OnMessage send) {
-                    return std::make_unique<InProcessHost>(loop, Random(1), nullptr, node,
-                                                           NodeLog::Options(), send);
+                    return std::make_unique<LinkedHost>(
+                        SteppedHost::Options{loop, Random(1), node, send}, nullptr);
                   });
   Json recorded;
   const auto record = [&](const std::string&, const Json& value) { recorded = value; };
@@ -126,8 +126,8 @@ TEST_CASE("the nemesis begins and ends a fault after up to twice the interval") 
   VirtualLoop loop;
   Network network(loop, Random(1), {});
   Cluster cluster(loop, network, {"n0"}, [&](const std::string& id, NodeHost::OnMessage send) {
-    return std::make_unique<InProcessHost>(
-        loop, Random(1), [](glomers::Node&) {}, id, NodeLog::Options(), send);
+    return std::make_unique<LinkedHost>(SteppedHost::Options{loop, Random(1), id, send},
+                                        [](glomers::Node&) {});
   });
   loop.at(100s, [&] { cluster.start([] {}); });
   std::vector<Time> changes;

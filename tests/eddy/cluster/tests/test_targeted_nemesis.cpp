@@ -1,8 +1,8 @@
 #include <map>
 
 #include "tests/catch.hpp"
-#include "tests/eddy/cluster/in_process_host.hpp"
 #include "tests/eddy/cluster/nemesis.hpp"
+#include "tests/linked_host.hpp"
 
 using namespace eddy;
 
@@ -26,8 +26,8 @@ std::vector<FaultSpan> targeted_faults(const std::vector<std::string>& faults, T
   Network network(loop, Random(1), {.latency = {1ms}, .delivery = Network::Delivery::ideal});
   Cluster cluster(loop, network, {"n0", "n1", "n2", "n3", "n4"},
                   [&](const std::string& id, NodeHost::OnMessage send) {
-                    return std::make_unique<InProcessHost>(loop, Random(1), install, id,
-                                                           NodeLog::Options(), send);
+                    return std::make_unique<LinkedHost>(
+                        SteppedHost::Options{loop, Random(1), id, send}, install);
                   });
   History history;
   const auto record = [&](const std::string& f, const Json& value) {

@@ -12,9 +12,6 @@ class TracedLoop : public PollLoop {
   virtual std::unique_ptr<NodeHost> make_host(Strings command, const std::string& id,
                                               const NodeLog::Options& log,
                                               NodeHost::OnMessage on_message) = 0;
-
-  /// Called every few real milliseconds while a thread of a node computes; may be null.
-  std::function<void(const std::string& node)> on_computing;
 };
 
 /// Requires Linux on x86-64 or 64-bit ARM. `lateness` is how late the nodes' waits end, as on a

@@ -37,13 +37,6 @@ void arm_check_timer(Time first) {
   setitimer(ITIMER_REAL, &timer, nullptr);
 }
 
-Time cpu_time(pid_t pid) {
-  clockid_t clock = {};
-  timespec used = {};
-  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &used);
-  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
-}
-
 /// The general and the floating-point registers.
 std::string register_state(pid_t tid) {
   std::string floating(1024, '\0');
@@ -114,7 +107,7 @@ class SpinDetector {
       node.fail(fmt::format("appears to be in an infinite loop: it used {} s of CPU time without a "
                             "blocking system call (if it needs more, run without --simulate)",
                             max_cpu / 1s),
-                "", FailureKind::endless_computation);
+                "", FailureKind::stuck);
     if (node.threads().size() == 1) return {};
     // Keep the pause short, so that a long computation is not slower in virtual than in real time.
     if (usage.cpu >= time_slices_[&node])
@@ -180,15 +173,7 @@ pid_t tid_of_event(pid_t tid) {
 class Tracer : public TracedLoop, public NodeTracer {
  public:
   Tracer(std::uint64_t seed, Latency lateness, bool power_fails)
-      : random_(seed), power_fails_(power_fails), syscalls_(lateness) {
-    // Nodes inherit this single processor, so none of them runs while the tracer inspects it.
-    sched_getaffinity(0, sizeof processors_before_, &processors_before_);
-    cpu_set_t only;
-    CPU_ZERO(&only);
-    CPU_SET(static_cast<std::size_t>(sched_getcpu()), &only);
-    sched_setaffinity(0, sizeof only, &only);
-  }
-  ~Tracer() override { sched_setaffinity(0, sizeof processors_before_, &processors_before_); }
+      : random_(seed), power_fails_(power_fails), syscalls_(lateness) {}
 
   Time now() const override { return now_; }
   std::unique_ptr<NodeHost> make_host(Strings command, const std::string& id,
@@ -309,7 +294,7 @@ class Tracer : public TracedLoop, public NodeTracer {
       if (thread.is_asleep()) {
         if (!handle_next_stop(WNOHANG)) thread.set_state(ThreadState::blocked);  // unless it exited
       } else if (!thread.stops_after_call() && spin_detector_.charge_cpu(thread)) {
-        if (on_computing) on_computing(thread.node.id());
+        if (on_busy) on_busy(thread.node.id(), "keeps computing");
         ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
       }
     }
@@ -443,7 +428,7 @@ class Tracer : public TracedLoop, public NodeTracer {
     thread.node.remove_thread(thread);
   }
 
-  cpu_set_t processors_before_;
+  const OneProcessor processor_;  ///< so that no node runs while the tracer inspects it
   Random random_;
   bool power_fails_;
   Time now_ = boot_time;

@@ -12,7 +12,7 @@ TEST_CASE("progress is shown while virtual time stands still, and names what tak
   monitor.on_delivery({"c1", "n0", {{"type", "txn"}}});
   monitor.on_delivery({"c2", "n1", {{"type", "read"}}});
   std::this_thread::sleep_for(500ms);
-  monitor.on_computing("n0");
+  monitor.sample("n0", "keeps computing");
   REQUIRE_FALSE(shown.empty());
   CHECK(shown.back() == "n0 keeps computing after it received `txn`");
 }

@@ -204,7 +204,7 @@ TEST_CASE("a test is invalid if any part of its results is") {
   }
   SECTION("nodes that never stop sending") {
     test.quiescent = false;
-    CHECK(contains(test.check().explanations[0].sentence.text, "Program::has_heartbeats"));
+    CHECK(contains(test.check().explanations[0].sentence.text, "becomes_quiescent"));
   }
   SECTION("nodes that differ in the end") {
     test.converged = false;

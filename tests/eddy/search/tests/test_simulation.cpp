@@ -182,33 +182,6 @@ TEST_CASE("clients have names as in Maelstrom, and each name is used for one nod
   }
 }
 
-TEST_CASE("nodes do not see the static variables of other nodes, starts or seeds") {
-  TestOptions options = broken("broadcast", "none");
-  options.bin = STATE_PROBES "/static_state";
-  options.node_arguments.clear();
-  options.rate = 10;
-  const std::string first = history_text(options);
-  CHECK(run_trial(options).result.passed());
-  CHECK(history_text(options) == first);
-
-  options.node_count = 2;
-  CHECK(run_trial(options).result.anomalies().contains("lost"));
-
-  options.node_count = 1;
-  options.concurrency = "100";
-  options.faults = {FaultKind::kill};
-  options.nemesis_interval_s = 0.5;
-  CHECK(run_trial(options).result.anomalies().contains("lost"));
-}
-
-TEST_CASE("a module whose state belongs to the process runs as processes, and a note says why") {
-  TestOptions options = broken("echo", "none");
-  CHECK(resolve(options).hosting == Hosting::in_process);
-  options.bin = STATE_PROBES "/RAND";
-  CHECK(resolve(options).hosting == Hosting::traced);
-  CHECK(contains(option_notes(resolve(options)).at(0), "uses `rand`"));
-}
-
 TEST_CASE("nodes that differ in the end are a failure") {
   for (const char* workload : {"txn-rw-register", "kafka"}) {
     TestOptions options = broken(workload, "none");

@@ -1,3 +1,5 @@
+#pragma once
+
 // Challenge 4: a counter that only grows.
 
 #include <algorithm>
@@ -5,9 +7,7 @@
 #include "glomers/replication/replica.hpp"
 #include "glomers/services.hpp"
 
-using namespace glomers;
-
-namespace {
+namespace glomers {
 
 struct Add {
   static constexpr const char* type = "add";
@@ -171,11 +171,4 @@ class GCounter {
   Replica replica_;
 };
 
-}  // namespace
-
-Program glomers::node_program() {
-  return {.name = "g_counter",
-          .description = "Maintains a grow-only counter in seq-kv.",
-          .install = [](Node& node, const Json&) { node.keep(std::make_shared<GCounter>(node)); },
-          .guarantees = [](const Json&) { return Guarantees{CrashTolerance::durable}; }};
-}
+}  // namespace glomers

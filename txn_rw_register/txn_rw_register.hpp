@@ -1,3 +1,5 @@
+#pragma once
+
 // Challenge 6: transactions over registers that are always available and never abort.
 
 #include <algorithm>
@@ -5,13 +7,11 @@
 #include "glomers/replication/replica.hpp"
 #include "glomers/replication/shared_log.hpp"
 
-using namespace glomers;
-
-namespace {
+namespace glomers {
 
 // A transaction is an array of operations, each ["r", key, null] or ["w", key, value].
 
-void check_txn(const Json& txn) {
+inline void check_txn(const Json& txn) {
   if (!txn.is_array()) throw_type_error("txn", "an array", txn);
   for (const Json& operation : txn)
     if (!operation.is_array() || operation.size() != 3 ||
@@ -118,35 +118,25 @@ class SerializableRegisters : public Registers {
   SharedLog log_;
 };
 
-void install(Node& node, const Json& options) {
-  std::shared_ptr<Registers> registers;
-  if (options.at("--durable"))
-    registers = std::make_shared<SerializableRegisters>(node);
-  else
-    registers = std::make_shared<CausalRegisters>(node);
+class Transactions {
+ public:
+  Transactions(Node& node, bool is_durable) {
+    if (is_durable)
+      registers_ = std::make_unique<SerializableRegisters>(node);
+    else
+      registers_ = std::make_unique<CausalRegisters>(node);
 
-  node.on("txn", [&node, registers](const Message& request) {
-    const Json& txn = request.body.at("txn");
-    check_txn(txn);
-    registers->submit(txn, [&node, request](const Json& result) {
-      node.reply(request, {{"type", "txn_ok"}, {"txn", result}});
+    node.on("txn", [this, &node](const Message& request) {
+      const Json& txn = request.body.at("txn");
+      check_txn(txn);
+      registers_->submit(txn, [&node, request](const Json& result) {
+        node.reply(request, {{"type", "txn_ok"}, {"txn", result}});
+      });
     });
-  });
-}
+  }
 
-Guarantees guarantees(const Json& options) {
-  if (options.at("--durable")) return {CrashTolerance::durable, "strict-serializable"};
-  return {CrashTolerance::survivors, "causal"};
-}
+ private:
+  std::unique_ptr<Registers> registers_;
+};
 
-}  // namespace
-
-Program glomers::node_program() {
-  return {.name = "txn_rw_register",
-          .description = "Runs abort-free transactions over read-write registers.",
-          .install = install,
-          .options = {{"--durable", false,
-                       "Order and store transactions in lin-kv, which makes them strictly "
-                       "serializable"}},
-          .guarantees = guarantees};
-}
+}  // namespace glomers

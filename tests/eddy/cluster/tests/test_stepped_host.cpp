@@ -2,30 +2,28 @@
 #include <cmath>
 
 #include "tests/catch.hpp"
-#include "tests/eddy/cluster/in_process_host.hpp"
+#include "tests/linked_host.hpp"
 
 namespace eddy {
 namespace {
 
 /// A node that replies to `ping`, and sends `tick` every second.
-std::shared_ptr<void> install(glomers::Node& node) {
+void install(glomers::Node& node) {
   node.on("ping", [&node](const Message& ping) { node.reply(ping, {{"type", "pong"}}); });
   node.on_init([&node] { node.every(1s, [&node] { node.send("n1", {{"type", "tick"}}); }); });
-  return nullptr;
 }
 
 struct OneHost {
-  explicit OneHost(Latency lateness = {})
-      : host(
-            loop, glomers::Random(1), install, "n0", {},
-            [this](const Message& message) {
-              sent.emplace_back(message.body.at("type").get<std::string>(), loop.now());
-              if (on_sent) on_sent();
-            },
-            lateness) {
+  explicit OneHost(Latency lateness = {}, const glomers::Install& application = install)
+      : host({loop, Random(1), "n0", std::bind_front(&OneHost::record, this), {}, lateness},
+             application) {
     host.start();
     deliver({{"type", "init"}, {"msg_id", 1}, {"node_id", "n0"}, {"node_ids", {"n0"}}});
     sent.clear();
+  }
+
+  void record(const Message& message) {
+    sent.emplace_back(message.body.at("type").get<std::string>(), loop.now());
   }
 
   void deliver(const glomers::Json& body) { host.deliver({"c1", "n0", body}); }
@@ -40,8 +38,7 @@ struct OneHost {
 
   VirtualLoop loop;
   Sent sent;
-  std::function<void()> on_sent;
-  InProcessHost host;
+  LinkedHost host;
 };
 
 TEST_CASE("a simulated node replies at once, and its timers run in virtual time") {
@@ -51,14 +48,15 @@ TEST_CASE("a simulated node replies at once, and its timers run in virtual time"
   CHECK(f.sent == OneHost::Sent{{"pong", 0s}, {"tick", 1s}, {"tick", 2s}});
 }
 
-TEST_CASE("an application that cannot be installed is a failure with the reason") {
-  VirtualLoop loop;
-  const auto make = [](glomers::Node&) -> std::shared_ptr<void> {
-    throw std::runtime_error("no such file");
+TEST_CASE("a timer with a tiny period does not stall virtual time") {
+  int calls = 0;
+  const auto poll = [&](glomers::Node& node) {
+    node.on_init([&] { node.every(Time(1), [&] { ++calls; }); });
   };
-  InProcessHost host(loop, glomers::Random(1), make, "n0", {}, [](const Message&) {});
-  CHECK_THROWS_WITH(host.start(),
-                    "node n0 did not start: no such file\n  it wrote no error to stderr");
+  OneHost f({}, poll);
+  f.run_until(1s);
+  CHECK(calls > 1000);
+  CHECK(calls < 2000);
 }
 
 TEST_CASE("on a busy machine timers are late, until a message wakes the node") {
@@ -121,10 +119,9 @@ TEST_CASE("a restart changes the wall clock by up to ten seconds") {
   std::vector<Time> wall_clocks;
   const auto note_clock = [&](glomers::Node& node) {
     node.on_init([&] { wall_clocks.push_back(node.wall_clock() - node.now()); });
-    return std::shared_ptr<void>();
   };
   VirtualLoop loop;
-  InProcessHost host(loop, glomers::Random(1), note_clock, "n0", {}, [](const Message&) {});
+  LinkedHost host({loop, Random(1), "n0", [](const Message&) {}}, note_clock);
   for (int start = 0; start < 20; ++start) {
     host.start();
     const glomers::Json body = {

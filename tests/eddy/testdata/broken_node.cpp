@@ -257,7 +257,6 @@ void misbehave(Node& node, const std::string& bug) {
     });
 }
 
-inline namespace shared_by_nodes {
 const std::vector<std::string>& bug_names() {
   static const std::vector<std::string> names = {"none",
                                                  "wrong-echo",
@@ -288,23 +287,19 @@ const std::vector<std::string>& bug_names() {
                                                  "endless"};
   return names;
 }
-}  // namespace shared_by_nodes
 
 }  // namespace
 }  // namespace eddy
 
-glomers::Program glomers::node_program() {
-  return {.name = "broken_node",
-          .description = "A node with a bug, to test the bench with.",
-          .install =
-              [starts = std::make_shared<int>(0)](Node& node, const Json& options) {
-                if (++*starts > 1) throw std::logic_error("nodes share what `install` captures");
-                const std::string bug = options.at("--bug");
-                const auto& names = eddy::bug_names();
-                if (std::find(names.begin(), names.end(), bug) == names.end())
-                  throw std::invalid_argument("--bug: there is no bug '" + bug + "'");
-                node.keep(std::make_shared<eddy::BrokenNode>(node, bug));
-                eddy::misbehave(node, bug);
-              },
-          .options = {{"--bug", "none", "What is wrong with it"}}};
+int main(int argc, char** argv) {
+  const glomers::Json options = glomers::parse_options(
+      argc, argv, "A node with a bug, for the tests of eddy.", {{"--bug", "none", "The bug"}});
+  const std::string bug = options.at("--bug");
+  const auto& names = eddy::bug_names();
+  glomers::require_option(std::find(names.begin(), names.end(), bug) != names.end(),
+                          "--bug: there is no bug '" + bug + "'");
+  glomers::Node node;
+  eddy::BrokenNode handlers(node, bug);
+  eddy::misbehave(node, bug);
+  return node.run({.becomes_quiescent = true});
 }

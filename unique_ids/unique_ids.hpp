@@ -1,13 +1,15 @@
+#pragma once
+
 // Challenge 2: generates ids that are unique in the whole cluster, without asking other nodes.
 
+#include <algorithm>
 #include <cinttypes>
 #include <cstdio>
+#include <optional>
 
 #include "glomers/node.hpp"
 
-using namespace glomers;
-
-namespace {
+namespace glomers {
 
 /// Generates UUIDs of version 7 (RFC 9562, section 5.7):
 ///
@@ -40,20 +42,17 @@ class UuidGenerator {
   std::uint64_t time_and_counter_ = 0;  ///< 48 and 12 bits
 };
 
-void install(Node& node, const Json&) {
-  const auto uuids = std::make_shared<std::optional<UuidGenerator>>();
-  node.on_init([&node, uuids] { uuids->emplace(node.index(), node.random()); });
-  node.on("generate", [&node, uuids](const Message& request) {
-    const std::string id = (*uuids)->next(node.wall_clock());
-    node.reply(request, {{"type", "generate_ok"}, {"id", id}});
-  });
-}
+class UniqueIds {
+ public:
+  explicit UniqueIds(Node& node) {
+    node.on_init([this, &node] { uuids_.emplace(node.index(), node.random()); });
+    node.on("generate", [this, &node](const Message& request) {
+      node.reply(request, {{"type", "generate_ok"}, {"id", uuids_->next(node.wall_clock())}});
+    });
+  }
 
-}  // namespace
+ private:
+  std::optional<UuidGenerator> uuids_;  ///< set once the node knows its index
+};
 
-Program glomers::node_program() {
-  return {.name = "unique_ids",
-          .description = "Generates unique ids (version 7 UUIDs).",
-          .install = install,
-          .guarantees = [](const Json&) { return Guarantees{CrashTolerance::durable}; }};
-}
+}  // namespace glomers

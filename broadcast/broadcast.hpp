@@ -1,3 +1,5 @@
+#pragma once
+
 // Challenge 3: every value that a node receives can soon be read on all nodes.
 
 #include <optional>
@@ -6,14 +8,14 @@
 #include "glomers/replication/replica.hpp"
 #include "glomers/replication/shared_log.hpp"
 
-using namespace glomers;
-
-namespace {
+namespace glomers {
 
 /// Each value is an entry of a Replica or, if durable, a command of a SharedLog. Both choose their
 /// own routes, so `topology` is acknowledged and ignored.
 class Broadcast {
  public:
+  static constexpr Time default_latency_budget = 560ms;
+
   Broadcast(Node& node, bool is_durable, Time latency_budget) {
     if (is_durable)
       log_.emplace(node, SharedLog::Options{
@@ -55,27 +57,4 @@ class Broadcast {
   std::optional<SharedLog> log_;
 };
 
-void install(Node& node, const Json& options) {
-  const double latency_budget_ms = options.at("--within-ms");
-  if (!(latency_budget_ms >= 1 && latency_budget_ms <= 60'000))
-    throw std::invalid_argument("--within-ms must be from 1 to 60000");
-  node.keep(std::make_shared<Broadcast>(node, options.at("--durable"), from_ms(latency_budget_ms)));
-}
-
-Guarantees guarantees(const Json& options) {
-  return {options.at("--durable") ? CrashTolerance::durable : CrashTolerance::survivors};
-}
-
-}  // namespace
-
-Program glomers::node_program() {
-  return {.name = "broadcast",
-          .description = "Broadcasts values to all nodes.",
-          .install = install,
-          .options = {{"--within-ms", 560,
-                       "Target time in ms for a value to reach all nodes. Larger values send fewer "
-                       "messages"},
-                      {"--durable", false,
-                       "Store each value in lin-kv before acknowledging it. Ignores --within-ms"}},
-          .guarantees = guarantees};
-}
+}  // namespace glomers

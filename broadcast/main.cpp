@@ -1,0 +1,21 @@
+#include "broadcast/broadcast.hpp"
+
+using namespace glomers;
+
+int main(int argc, char** argv) {
+  const Json options = parse_options(
+      argc, argv, "Broadcasts values to all nodes.",
+      {{"--within-ms", Broadcast::default_latency_budget / 1ms,
+        "Target time in ms for a value to reach all nodes. Larger values send fewer messages"},
+       {"--durable", false,
+        "Store each value in lin-kv before acknowledging it. Ignores --within-ms"}});
+  const bool is_durable = options.at("--durable");
+  const double latency_budget_ms = options.at("--within-ms");
+  require_option(latency_budget_ms >= 1 && latency_budget_ms <= 60'000,
+                 "--within-ms must be from 1 to 60000");
+
+  Node node;
+  Broadcast broadcast(node, is_durable, from_ms(latency_budget_ms));
+  const Guarantees guarantees = {is_durable ? CrashTolerance::durable : CrashTolerance::survivors};
+  return node.run({.guarantees = guarantees, .becomes_quiescent = true});
+}

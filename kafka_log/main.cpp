@@ -1,0 +1,19 @@
+#include "kafka_log/broker.hpp"
+
+using namespace glomers;
+
+int main(int argc, char** argv) {
+  const Json options = parse_options(
+      argc, argv, "Maintains one append-only log per key.",
+      {{"--acks", "stored",
+        "When to acknowledge a send: once it is in lin-kv (stored), or immediately (local).\n"
+        "      With local, polls return no new messages while any node is unreachable"}});
+  const bool is_local = options.at("--acks") == "local";
+  require_option(is_local || options.at("--acks") == "stored", "--acks must be stored or local");
+
+  Node node;
+  kafka::serve(node,
+               is_local ? kafka::make_leaderless_broker(node) : kafka::make_durable_broker(node));
+  const Guarantees guarantees = {is_local ? CrashTolerance::none : CrashTolerance::durable};
+  return node.run({.guarantees = guarantees, .becomes_quiescent = true});
+}

@@ -1,0 +1,78 @@
+#pragma once
+
+// Runs a node as a child process in virtual time, using the protocol in glomers/lockstep.hpp.
+
+#include <fstream>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "glomers/declaration.hpp"
+#include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/cluster/stepped_host.hpp"
+
+namespace eddy {
+
+/// The process runs only while eddy waits for it. Its working directory starts out empty and lives
+/// as long as this object. A call throws NodeFailure if the process exits, blocks, loops, or prints
+/// anything but messages, and Interrupted after Ctrl-C.
+///
+/// The input of the node's latest process is saved as <node>.steps beside its log. A debugger can
+/// run the program on that file to repeat what the node did.
+class LockstepHost : public SteppedHost {
+ public:
+  /// `command` is the program's absolute path and its arguments.
+  LockstepHost(const Options& options, Strings command);
+  ~LockstepHost() override { LockstepHost::end_node(); }
+
+  /// Throws if the node has files, because only the tracer knows which writes were synced.
+  Strings lose_unsynced() override;
+
+  /// Returns what the node declared when it last started.
+  glomers::Declaration declaration() const;
+  bool has_threads() const { return process_->activity().thread_count > 1; }
+  bool has_files() const { return !fs::is_empty(directory_.path()); }
+
+ private:
+  void start_node(std::uint64_t seed, Time wall_clock_offset) override;
+  void end_node() override;
+  Step handle_message(const Message& message, Time now, Time received) override;
+  Step run_due_timers(Time now) override;
+  void read_log() override;
+
+  Step run_step(const std::string& input);
+  std::string exchange(std::string_view input, std::string_view expected,
+                       std::vector<Message>& messages);
+  void transfer(std::string_view& input);
+  void check_progress(bool is_starting);
+
+  Strings command_;
+  TemporaryDirectory directory_;
+  std::string steps_path_;  ///< empty if the log is not saved
+  std::ofstream steps_;
+  std::optional<ChildProcess> process_;
+  int input_fd_ = -1;
+  int output_fd_ = -1;
+  int log_fd_ = -1;
+  std::string output_;  ///< read, but not handled yet
+  std::string declaration_;
+
+  // How the current step has spent its real time.
+  Time blocked_time_{0};
+  std::optional<Time> initial_cpu_time_;
+};
+
+/// What eddy knows about a program before it tests it.
+struct ProgramInfo {
+  bool supports_lockstep = false;  ///< if not, nothing else is known
+  glomers::Declaration declaration;
+  bool has_threads = false;  ///< once it has handled `init`
+  bool has_files = false;    ///< likewise
+  bool uses_std_clock = false;
+};
+
+/// If the program's file says that it supports lockstep, starts it once to find out more. The
+/// result is cached. Throws std::invalid_argument if the program rejects its arguments.
+const ProgramInfo& inspect_program(const Strings& command);
+
+}  // namespace eddy

@@ -1,0 +1,101 @@
+// A node for echo, unique-ids and broadcast that makes one mistake outside its protocol. The
+// argument names it. A simulator notices these only if it runs the program as it is.
+
+#include <unistd.h>
+
+#include <atomic>
+#include <chrono>
+#include <csignal>
+#include <ctime>
+#include <fstream>
+#include <future>
+#include <iostream>
+#include <mutex>
+#include <set>
+#include <thread>
+
+#include "glomers/services.hpp"
+
+using namespace glomers;
+
+namespace {
+
+std::set<Json> values;  // the nodes never send them to each other
+
+void compute_for(Time cpu_time) {
+  const std::clock_t end = std::clock() + cpu_time / 1ms * (CLOCKS_PER_SEC / 1000);
+  while (std::clock() < end) continue;
+}
+
+void err_at_start(const std::string& how) {
+  if (how == "start-exit") std::exit(0);
+  if (how == "start-crash") std::raise(SIGSEGV);
+  if (how == "start-throw") throw 7;
+  if (how == "file") std::ofstream("state") << "never synced";
+  if (how == "big-table") values.insert(std::string(8 << 20, 'x'));
+  if (how == "child" && fork() == 0)
+    for (;;) pause();
+}
+
+void err_in_handler(const std::string& how, Node& node) {
+  static std::mutex mutex;
+  if (how == "cout") std::cout << "debug: got a request" << std::endl;
+  if (how == "no-newline") std::cout << "debug";
+  if (how == "sleep") sleep(6);
+  if (how == "nap") usleep(300'000);
+  if (how == "compute") compute_for(300ms);
+  if (how == "deadlock") {
+    mutex.lock();
+    mutex.lock();
+  }
+  if (how == "future") {
+    std::promise<void> written;
+    lin_kv(node).write("k", 1, [&](const RpcResult&) { written.set_value(); });
+    written.get_future().wait();
+  }
+  if (how == "child") {
+    std::ofstream(std::getenv("CARELESS_WAITS")) << "yes";
+    for (;;) usleep(1000);
+  }
+  if (how == "late-file") std::ofstream("state") << "never synced";
+  if (how == "abort") std::abort();
+  if (how == "overflow")
+    node.log(std::to_string(std::make_unique<char[]>(1).get()[node.index() + 1]));
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const std::string how = argc > 1 ? argv[1] : "";
+  err_at_start(how);
+  Node node;
+
+  std::atomic<int> ticks = 0;
+  if (how == "thread")
+    std::thread([&] {
+      for (;; ++ticks) std::this_thread::sleep_for(100ms);
+    }).detach();
+
+  node.on("echo", [&](const Message& request) {
+    err_in_handler(how, node);
+    const bool has_stalled = how == "thread" && node.now() > 1s && ticks == 0;
+    node.reply(request,
+               {{"type", "echo_ok"}, {"echo", has_stalled ? Json() : request.body.at("echo")}});
+    if (how == "throw") throw std::out_of_range("no such peer");
+  });
+  node.on("generate", [&](const Message& request) {
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    node.reply(request, {{"type", "generate_ok"}, {"id", now / 1us}});
+  });
+  node.on("topology", [&](const Message& request) {
+    node.reply(request, {{"type", "topology_ok"}});
+  });
+  node.on("broadcast", [&](const Message& request) {
+    values.insert(request.body.at("message"));
+    node.reply(request, {{"type", "broadcast_ok"}});
+  });
+  node.on("read", [&](const Message& request) {
+    node.reply(request, {{"type", "read_ok"}, {"messages", values}});
+  });
+  return node.run();
+}

@@ -1,0 +1,7 @@
+#include "counter.hpp"
+
+int main() {
+  glomers::Node node;
+  Counter counter(node);
+  return node.run();
+}

@@ -1,0 +1,18 @@
+#include "txn_rw_register/txn_rw_register.hpp"
+
+using namespace glomers;
+
+int main(int argc, char** argv) {
+  const Json options = parse_options(
+      argc, argv, "Runs abort-free transactions over read-write registers.",
+      {{"--durable", false,
+        "Order and store transactions in lin-kv, which makes them strictly serializable"}});
+  const bool is_durable = options.at("--durable");
+
+  Node node;
+  Transactions transactions(node, is_durable);
+  const Guarantees guarantees = is_durable
+                                    ? Guarantees{CrashTolerance::durable, "strict-serializable"}
+                                    : Guarantees{CrashTolerance::survivors, "causal"};
+  return node.run({.guarantees = guarantees, .becomes_quiescent = true});
+}
