@@ -20,6 +20,9 @@ namespace eddy {
 struct CheckOptions {
   /// The models that transactions must satisfy. See consistency_model_names().
   Strings consistency_models = {"strict-serializable"};
+  /// Maelstrom's checker fails if every poll of a key returned an empty list. That is rare in its
+  /// own tests, so a test whose generator provokes it must not blame the node.
+  bool allows_empty_logs = false;
 };
 
 /// Returns the valid names for CheckOptions::consistency_models.
@@ -58,6 +61,8 @@ struct Checker {
   Strings client_operations = {};
   /// The operation that restarts a client, and so never succeeds.
   std::string restart_operation = {};
+  /// Whether every complete history ends with reads that have Op::final.
+  bool marks_final_reads = false;
 
   /// The main check. Call it through eddy::check().
   std::function<CheckResult(const History&, const CheckOptions&)> check;
@@ -104,8 +109,7 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
 History history_of_survivors(History history);
 
 /// Checks that acknowledged data survived the crashes. Maelstrom's checkers cannot do this, because
-/// they do not compare the final reads of different nodes. Each node that received final operations
-/// must also complete one. Requires Op::phase.
+/// they do not compare the final reads of different nodes. Requires Op::phase.
 CheckResult check_crash_tolerance(const Checker& checker, const History& history);
 
 /// Clojure's `compare`, which Maelstrom's checkers sort by. Returns a negative number, 0 or a

@@ -220,6 +220,7 @@ CheckResult check_sum_propagation(const History& history, const NetworkInfo& net
 Checker g_counter_checker() {
   return {.name = "g-counter",
           .operation_names = {"add"},
+          .marks_final_reads = true,
           .check = check_counter,
           .check_final_state = check_final_growing_sums,
           .check_propagation = check_sum_propagation};
@@ -228,6 +229,7 @@ Checker g_counter_checker() {
 Checker pn_counter_checker() {
   return {.name = "pn-counter",
           .operation_names = {"add"},
+          .marks_final_reads = true,
           .check = check_counter,
           .check_final_state = check_final_sums};
 }

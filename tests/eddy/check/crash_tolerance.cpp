@@ -82,14 +82,6 @@ CheckResult check_crash_tolerance(const Checker& checker, const History& history
   CheckResult result;
   if (checker.elements_of) check_final_elements(checker, operations, result);
   if (checker.check_final_state) checker.check_final_state(operations, result);
-  if (result.verdict() != Verdict::valid) return result;
-  for (const Op* op : operations.final_failed) {
-    if (!op->is_missing_key() && !operations.final_ok_by_node.contains(op->node))
-      result.add(
-          "survivor-unavailable",
-          Sentence("{} survived, but completed no final operation: the `{}` by {} ended with {}.",
-                   op->node, op->f, client_of(*op), op->error));
-  }
   return result;
 }
 

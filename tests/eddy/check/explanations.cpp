@@ -20,44 +20,47 @@ std::string name_of_error(const Op& op) {
   return name.is_string() ? abbreviate(name.get<std::string>()) : short_json(name);
 }
 
-/// Ranks findings so that possible causes of other anomalies come first.
-int rank_of(const Explanation& each) {
-  static const Strings causes = {finding_kind::mismatched_reply, finding_kind::silenced,
-                                 malformed_reply};
-  if (each.source == causes_source || contains(causes, each.kind)) return 0;
-  return each.symptom == Symptom::unwritten_value ? 1 : 2;
+/// The order of findings. "invalid" and "unknown" stand for all other kinds with that verdict.
+const Strings finding_order = {
+    // Wrong replies, from which any anomaly may follow.
+    "data-race", finding_kind::mismatched_reply, malformed_reply, "garbage-read", "never-broadcast",
+    "never-add", "no-writer-of-value", "never-sent",
+    // Violations of safety.
+    "invalid",
+    // Why data may be missing, and then the missing data.
+    finding_kind::silenced, "uncorrelated-reply", "refused-commit", "not-supported", "never-polled",
+    finding_kind::lost, "final-read", "unseen", finding_kind::incomplete_final_read, "diverged",
+    "final-reads-differ", "stale-read", "convergence", "unknown",
+    // Timeouts and errors.
+    "unanswered", "no-final-read", "no-final-write", availability_check,
+    // Faults that lose nothing, and then the lack of anything to check.
+    "repeated", "spoofed-senders", "quiescence", stats_check};
+
+std::ptrdiff_t rank_of(const Finding& finding) {
+  auto place = std::ranges::find(finding_order, finding.kind);
+  if (place == finding_order.end() && finding.symptom != Symptom::too_little_data)
+    place = std::ranges::find(finding_order,
+                              finding.verdict == Verdict::unknown ? "unknown" : "invalid");
+  return place - finding_order.begin();
 }
 
-/// Returns the findings to explain, most relevant first.
-std::vector<Explanation> all_findings(const History& history, const CheckResult& workload,
+/// Returns the findings that count, and those that may have caused them.
+std::vector<Explanation> all_findings(const CheckResult& workload,
                                       const ChecksByName& other_checks) {
   std::vector<Explanation> all;
   const auto add = [&](const std::string& source, const CheckResult& result) {
+    // A checker that gives up must not hide what it had found.
+    const bool gave_up = result.verdict() == Verdict::unknown;
     for (const auto& [kind, findings] : result.findings)
-      for (const Finding& finding : findings) {
-        // Possible causes are shown even without --strict.
-        const bool is_cause = source == causes_source || kind == finding_kind::mismatched_reply ||
-                              finding.symptom == Symptom::unwritten_value;
-        if (is_cause || !finding.strict_only) all.push_back({finding, source});
-      }
+      for (const Finding& finding : findings)
+        if (finding.verdict != Verdict::valid && (!finding.strict_only || gave_up))
+          all.push_back({finding, source});
+        else if (source == causes_source || kind == finding_kind::silenced ||
+                 rank_of(finding) < rank_of({"invalid", {}}))
+          all.push_back({finding, causes_source});
   };
-  for (const Verdict verdict : {Verdict::invalid, Verdict::unknown}) {
-    if (workload.verdict() == verdict) add(workload_check, workload);
-    for (const auto& [source, result] : other_checks)
-      if (result.verdict() == verdict) add(source, result);
-  }
-  if (all.empty()) return all;
-  CheckResult causes;
-  for (const Op& op : history) {
-    const std::string text = op.error_text() + '.';
-    if (op.had_uncorrelated_reply()) causes.add("uncorrelated-reply", mention(op, text));
-    if (text.starts_with(refused_commit))
-      causes.add("refused-commit", "the poll by " + client_of(op) + " was discarded: " + text);
-  }
-  add(causes_source, causes);
-  if (const auto late = other_checks.find(late_replies_check);
-      late != other_checks.end() && late->second.verdict() == Verdict::valid)
-    add(causes_source, late->second);
+  add(workload_check, workload);
+  for (const auto& [source, result] : other_checks) add(source, result);
   std::ranges::stable_sort(all, {}, rank_of);
   return all;
 }
@@ -101,7 +104,8 @@ std::string describe_operation(const Operation& op) {
   if (completion.type == OpType::fail) return text + ", failed" + error;
   if (completion.type == OpType::info) return text + ", outcome unknown" + error;
   const std::string reply = short_json(completion.value);
-  return text + (reply == short_json(invocation.value) ? ", ok" : " -> " + reply);
+  return text + (reply == short_json(invocation.value) ? ", ok" : " -> " + reply) +
+         describe_other_requests(completion);
 }
 
 }  // namespace
@@ -109,11 +113,9 @@ std::string describe_operation(const Operation& op) {
 std::vector<Explanation> explain(const History& history, const CheckResult& workload,
                                  const ChecksByName& other_checks) {
   std::vector<Explanation> explanations;
-  const std::vector<Explanation> findings = all_findings(history, workload, other_checks);
-  if (findings.empty()) return explanations;
   const std::vector<OpAndPartner> pairs = pair_ops(history);
   const std::vector<FaultSpan> faults = fault_spans(history);
-  for (Explanation each : findings) {
+  for (Explanation each : all_findings(workload, other_checks)) {
     std::vector<Operation> operations;
     const std::vector<std::int64_t>& indices = each.sentence.op_indices;
     for (const std::int64_t index : std::set(indices.begin(), indices.end())) {
@@ -140,6 +142,13 @@ std::vector<Explanation> explain(const History& history, const CheckResult& work
   return explanations;
 }
 
+std::string describe_other_requests(const Op& op) {
+  if (const Json* const listed = find_ptr(op.extra, "committed"))
+    return ", list_committed_offsets -> " + short_json(*listed);
+  const Json* const commits = find_ptr(op.extra, "commits");
+  return commits ? ", commit_offsets " + short_json(*commits) : "";
+}
+
 Sentence summarize_errors(const History& history, const std::string& f) {
   std::map<std::string, std::size_t> errors;
   const Op* first = nullptr;
@@ -154,7 +163,7 @@ Sentence summarize_errors(const History& history, const std::string& f) {
   for (const auto& [name, count] : errors) counts.push_back(fmt::format("{} {}", count, name));
   const bool has_text = !first->error_text().empty() && !first->has_error(malformed_reply);
   const std::string text = has_text ? ": " + short_json(first->error_text()) : "";
-  return Sentence("{}. The first was a `{}` by {}{}.", join(counts, ", "), first->f,
+  return Sentence("{}. The first was the `{}` by {}{}.", join(counts, ", "), first->f,
                   client_of(*first), text);
 }
 

@@ -19,18 +19,22 @@ struct Explanation : Finding {
 inline constexpr char workload_check[] = "workload";
 inline constexpr char stats_check[] = "stats";  ///< also the kind of its findings
 inline constexpr char availability_check[] = "availability";
-inline constexpr char late_replies_check[] = "late-replies";
 inline constexpr char causes_source[] = "causes";  ///< may explain anomalies, but is not one
 
 using ChecksByName = std::map<std::string, CheckResult>;
 
-/// Returns the findings of all failed checks: possible causes first, then the workload's findings,
-/// then the others. Of findings with the same kind, nodes and faults, it keeps the first.
+/// Returns the findings that explain a failure, the most important first: a violation of safety
+/// comes before missing data, and that before a timeout. Of findings with the same kind, nodes and
+/// faults, it keeps the first.
 std::vector<Explanation> explain(const History& history, const CheckResult& workload,
                                  const ChecksByName& other_checks);
 
+/// Describes the requests that an operation's name and value do not show, such as the commit that
+/// follows a poll: ", commit_offsets {"3":7}". Usually returns "".
+std::string describe_other_requests(const Op& op);
+
 /// Counts the errors of the operations named `f`, or of all if `f` is empty, and quotes the first:
-/// "2 crash, 1 net-timeout. The first was a `read` by c1 of n0: \"no handler for read\"."
+/// "2 crash, 1 net-timeout. The first was the `read` by c1 of n0: \"no handler for read\"."
 Sentence summarize_errors(const History& history, const std::string& f);
 
 /// Formats an explanation for the terminal: its cause, text, evidence and active faults.

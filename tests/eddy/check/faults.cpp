@@ -7,8 +7,13 @@ namespace eddy {
 namespace {
 
 Effects effects_of_cut(const Json& value, const char* suffix) {
-  if (!value.contains("cut")) return {{"", suffix}};  // Maelstrom's own format
-  const auto cut = value["cut"].get<Cut>();
+  // Maelstrom records ["isolated", {node: [the nodes that it does not hear], ...}].
+  const bool is_isolation = value.is_array() && value.size() == 2 && value[1].is_object();
+  if (!is_isolation && !value.contains("cut")) return {{"", suffix}};
+  Cut cut = is_isolation ? Cut() : value["cut"].get<Cut>();
+  if (is_isolation)
+    for (const auto& [to, senders] : value[1].items())
+      for (const Json& from : senders) cut.emplace(key_name(from), to);
   std::map<std::string, std::map<std::string, std::set<std::string>>> others;  // by node and effect
   for (const auto& [from, to] : cut) {
     const bool is_mutual = cut.contains({to, from});

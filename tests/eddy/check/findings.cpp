@@ -58,7 +58,8 @@ Json to_json(const Finding& finding) {
   if (!sentence.key.is_null()) json["key"] = sentence.key;
   if (!sentence.value.is_null()) json["value"] = sentence.value;
   if (finding.symptom == Symptom::cycle) json["cycle"] = true;
-  if (finding.strict_only) json["strict-only"] = true;
+  if (finding.strict_only)
+    json[finding.verdict == Verdict::valid ? "harmless" : "strict-only"] = true;
   return json;
 }
 
@@ -82,7 +83,7 @@ void CheckResult::add(const std::string& kind, const Sentence& sentence, Symptom
 void CheckResult::set_unknown(const std::string& error, const Sentence& sentence, Symptom symptom) {
   for (auto& [kind, examples] : findings)
     for (Finding& finding : examples) {
-      finding.verdict = Verdict::invalid;
+      if (finding.verdict == Verdict::unknown) finding.verdict = Verdict::invalid;
       finding.strict_only = true;
     }
   add(error, sentence, symptom, Verdict::unknown);

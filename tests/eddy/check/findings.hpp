@@ -16,7 +16,6 @@ namespace eddy {
 enum class Symptom {
   other,
   too_little_data,  ///< nothing is wrong, but there was nothing to check
-  unwritten_value,  ///< a read returned a value that nobody wrote
   missing_value,    ///< a read of a set did not return the value
   low_sum,          ///< a final read returned less than the adds sum to
   skipped_message,  ///< a poll skipped the value
@@ -78,7 +77,7 @@ enum class Verdict { valid, unknown, invalid };
 /// Returns true, "unknown" or false, as in Maelstrom's results.
 Json to_json(Verdict verdict);
 
-/// An anomaly that a checker found.
+/// An anomaly that a checker found, or a harmless observation.
 struct Finding {
   std::string kind;  ///< "lost", "G1a"
   Sentence sentence;
@@ -92,7 +91,6 @@ Json to_json(const Finding& finding);
 
 /// Kinds of findings that other code refers to by name.
 namespace finding_kind {
-/// A reply that does not match its request. Reported first, as it can cause other anomalies.
 inline constexpr char mismatched_reply[] = "mismatched-reply";
 inline constexpr char silenced[] = "silenced";
 inline constexpr char lost[] = "lost";
@@ -109,6 +107,10 @@ struct CheckResult {
            Verdict verdict = Verdict::invalid, bool strict_only = false);
   void add_strict_only(const std::string& kind, const Sentence& sentence, Symptom symptom = {}) {
     add(kind, sentence, symptom, Verdict::invalid, /*strict_only=*/true);
+  }
+  /// Adds a finding that never fails a test, such as a habit that loses nothing.
+  void add_harmless(const std::string& kind, const Sentence& sentence) {
+    add(kind, sentence, {}, Verdict::valid, /*strict_only=*/true);
   }
   /// Makes the verdict unknown, for a history on which Maelstrom's checker throws. Sets the metric
   /// "error". Earlier findings become strict-only.

@@ -6,6 +6,8 @@
 namespace eddy {
 namespace {
 
+const Strings phase_names = {"main", "final", "convergence", "write"};
+
 [[noreturn]] void reject(const std::string& name, const std::string& rule, const Json& value) {
   throw HistoryError(fmt::format("field `{}` must be {}, not {}", name, rule, short_json(value)));
 }
@@ -64,6 +66,8 @@ Json to_json(const Op& op) {
   if (op.process == nemesis_process) json["process"] = "nemesis";
   if (op.final) json["final"] = true;
   if (!op.error.is_null()) json["error"] = op.error;
+  if (!op.node.empty()) json.update({{"client", op.client}, {"node", op.node}});
+  if (op.phase != Phase::main) json["phase"] = phase_names[static_cast<std::size_t>(op.phase)];
   if (!op.extra.is_null()) json.update(op.extra);
   return json;
 }
@@ -85,8 +89,16 @@ Op op_from_json(const Json& json) {
   op.error = json.value("error", Json());
   static const Strings common = {"index", "time",  "type",  "process",
                                  "f",     "value", "final", "error"};
-  for (const auto& [name, value] : json.items())
-    if (!contains(common, name)) op.extra[name] = value;
+  for (const auto& [name, value] : json.items()) {
+    const auto phase =
+        name == "phase" ? std::ranges::find(phase_names, key_name(value)) : phase_names.end();
+    if (phase != phase_names.end())
+      op.phase = static_cast<Phase>(phase - phase_names.begin());
+    else if ((name == "client" || name == "node") && json.contains("client"))
+      (name == "node" ? op.node : op.client) = key_name(value);
+    else if (!contains(common, name))
+      op.extra[name] = value;
+  }
   return op;
 }
 
@@ -140,6 +152,11 @@ std::vector<Operation> completed_operations(const History& history) {
   for (const auto& [op, partner] : pair_ops(history))
     if (partner && op.type != OpType::invoke) completed.push_back({*partner, op});
   return completed;
+}
+
+History without_probes(History history) {
+  std::erase_if(history, [](const Op& op) { return op.phase > Phase::final; });
+  return history;
 }
 
 const Op* find_op(const History& history, std::int64_t index) {

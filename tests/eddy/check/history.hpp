@@ -16,8 +16,10 @@ enum class OpType { invoke, ok, fail, info };
 
 const char* to_string(OpType type);
 
-/// The main phase has the load and the faults. The final phase begins after the recovery from them.
-enum class Phase { main, final };
+/// The main phase has the load and the faults, and the final phase begins after the recovery from
+/// them. The others are probes, which the workloads' checkers do not see: reads that compare the
+/// nodes, and then a write to each. A history has only the probes that failed.
+enum class Phase { main, final, convergence, write };
 
 /// The process number of the nemesis. Clients count from 0.
 inline constexpr std::int64_t nemesis_process = -1;
@@ -41,7 +43,7 @@ struct Op {
   bool final = false;    ///< Maelstrom's `final?` flag; not set on all final ops (see `phase`)
   Json error = nullptr;  ///< in any form; null if there is none
   Json extra = nullptr;  ///< an object with the workload's own fields; null if there are none
-  // The client, its node and the phase are known only during a test, and are not serialized.
+  // Only eddy's own histories have the client, its node and the phase.
   std::string client = {};  ///< "c4"
   std::string node = {};    ///< "n0"
   Phase phase = Phase::main;
@@ -57,6 +59,10 @@ struct Op {
   /// Whether the error has the form [name, ...].
   bool has_error(const std::string& name) const { return error.is_array() && error_name() == name; }
   bool is_missing_key() const { return has_error("key-does-not-exist"); }
+  /// Whether the node served the request, even if it had to reject it.
+  bool was_answered() const {
+    return type == OpType::ok || is_missing_key() || has_error("precondition-failed");
+  }
   /// Whether the operation timed out because its reply matched no request. See error_text().
   bool had_uncorrelated_reply() const { return has_error(net_timeout) && !error_text().empty(); }
 };
@@ -112,6 +118,9 @@ struct Operation {
 
 /// Returns the completed operations in order of completion. Throws like pair_ops().
 std::vector<Operation> completed_operations(const History& history);
+
+/// Returns the ops of the main and the final phase.
+History without_probes(History history);
 
 /// Returns the op with this index, or null.
 const Op* find_op(const History& history, std::int64_t index);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tests/eddy/check/faults.hpp"
+
 namespace eddy {
 namespace {
 
@@ -12,10 +14,10 @@ bool is_rejection(const Op& op) {
   return op.type == OpType::fail && op.error.is_array() && contains(rejections, op.error_name());
 }
 
-/// Makes strict-only findings count like all others.
-void promote_strict_findings(CheckResult& result) {
+void set_strict_only(CheckResult& result, bool strict_only) {
   for (auto& [kind, findings] : result.findings)
-    for (Finding& finding : findings) finding.strict_only = false;
+    for (Finding& finding : findings)
+      if (finding.verdict != Verdict::valid) finding.strict_only = strict_only;
 }
 
 CheckResult check_reply_format(const History& history) {
@@ -31,35 +33,96 @@ CheckResult check_reply_format(const History& history) {
 
 CheckResult check_some_succeed(const History& history, const StatsByOperation& stats) {
   CheckResult result;
-  for (const auto& [f, each] : stats)
-    if (!each.is_served)
-      result.add(stats_check,
-                 Sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
-                          summarize_errors(history, f)),
-                 Symptom::too_little_data);
+  for (const auto& [f, each] : stats) {
+    if (each.is_served) continue;
+    const Sentence sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
+                            summarize_errors(history, f));
+    const auto is_unsupported = [&f = f](const Op& op) {
+      return op.f == f && op.has_error("not-supported");
+    };
+    if (std::ranges::any_of(history, is_unsupported))  // no fault explains that
+      result.add("not-supported", sentence);
+    else
+      result.add(stats_check, sentence, Symptom::too_little_data);
+  }
   return result;
 }
 
-/// Reports nodes whose final state is unknown, because they completed no operation that is marked
-/// as final or was invoked after `recovery_deadline`.
-void check_nodes_recover(const Checker& checker, const History& history, Time recovery_deadline,
-                         CheckResult& result) {
-  std::map<std::string, std::vector<const Op*>> final_ops;  // by node
-  for (const auto& [invocation, op] : completed_operations(history)) {
-    if (contains(checker.client_operations, op.f)) continue;
-    if (invocation.final || invocation.time_ns > recovery_deadline.count())
-      final_ops[op.node].push_back(&op);
-  }
-  const auto is_answer = [](auto op) { return op->type == OpType::ok || op->is_missing_key(); };
-  for (const auto& [node, ops] : final_ops) {
-    if (std::ranges::any_of(ops, is_answer)) continue;
+/// After the faults, each node must answer a final operation, and then accept a write.
+CheckResult check_recovery(const Checker& checker, const History& history) {
+  std::map<std::pair<std::string, bool>, std::vector<const Op*>> attempts;  // by node, and is_write
+  for (const auto& [invocation, op] : completed_operations(history))
+    if ((invocation.final || op.phase != Phase::main) && op.phase != Phase::convergence &&
+        !contains(checker.client_operations, op.f))
+      attempts[{op.node, op.phase == Phase::write}].push_back(&op);
+  CheckResult result;
+  if (attempts.empty() && checker.marks_final_reads && !history.empty())
+    result.add("no-final-read",
+               "the history has no final read, so the final state was not checked.");
+  for (const auto& [group, ops] : attempts) {
+    const auto& [node, is_write] = group;
+    if (!is_write && std::ranges::any_of(ops, &Op::was_answered)) continue;
     const Op& first = *ops.front();
-    result.add_strict_only(
-        "no-final-read",
-        Sentence(
-            "{}'s final state was not checked: no final operation succeeded ({} tried). The `{}` "
-            "by {} ended with {}. Nodes must reply again within 10 s after the last fault.",
-            node.empty() ? "a node" : node, ops.size(), first.f, client_of(first), first.error));
+    const Sentence attempt("after the recovery, the `{}` by {} ended with {} ({} tried).", first.f,
+                           client_of(first), first.error, ops.size());
+    if (is_write)
+      result.add("no-final-write", node + " no longer accepts writes: " + attempt);
+    else
+      result.add("no-final-read",
+                 (node.empty() ? "a node" : node) + "'s final state was not checked: " + attempt);
+  }
+  return result;
+}
+
+/// Reports the first type of operation that timed out although no fault was active or recent.
+void find_timeouts(const History& history, CheckResult& causes) {
+  constexpr Time aftermath = 5s;
+  const std::vector<FaultSpan> faults = fault_spans(history);
+  std::map<std::string, std::size_t> totals;  // by operation type
+  std::vector<const Op*> timeouts;
+  std::set<std::string> nodes;
+  for (const Operation& op : completed_operations(history)) {
+    const Op& invocation = op.invocation;
+    const auto overlaps = [&](const FaultSpan& fault) {
+      return fault.overlaps(invocation.time_ns - aftermath.count(), op.completion.time_ns);
+    };
+    if (std::ranges::any_of(faults, overlaps)) continue;
+    ++totals[invocation.f];
+    if (op.completion.error != net_timeout) continue;
+    if (!timeouts.empty() && timeouts.front()->f != invocation.f) continue;
+    timeouts.push_back(&invocation);
+    nodes.insert(invocation.node.empty() ? "its node" : invocation.node);
+  }
+  if (timeouts.empty()) return;
+  const Op& first = *timeouts.front();
+  causes.add_harmless(
+      "unanswered",
+      mention(first, fmt::format("{} of {} `{}` operations timed out while no fault was active; "
+                                 "see the log of {}.",
+                                 timeouts.size(), totals[first.f], first.f, join(nodes, ", "))));
+}
+
+/// Finds events that fail no test, but may explain why one fails.
+void find_causes(const History& history, CheckResult& causes) {
+  for (const Op& op : history) {
+    const std::string text = op.error_text() + '.';
+    if (op.had_uncorrelated_reply()) causes.add_harmless("uncorrelated-reply", mention(op, text));
+    if (text.starts_with(refused_commit))
+      causes.add_harmless("refused-commit",
+                          "the poll by " + client_of(op) + " was discarded: " + text);
+  }
+}
+
+/// Adds a note for each kind of finding that is not among the explanations.
+void add_notes(const CheckResult& check, HistoryResult& results) {
+  for (const auto& [kind, findings] : check.findings) {
+    const Finding& first = findings.front();
+    if (!first.strict_only || std::ranges::count(results.explanations, kind, &Finding::kind) > 0)
+      continue;
+    const bool is_plain = first.verdict == Verdict::valid || kind == finding_kind::silenced;
+    results.notes[kind] =
+        (is_plain ? "" : "--strict would fail this test: " + title_of(first) + ": ") +
+        first.sentence.text;
   }
 }
 
@@ -93,43 +156,60 @@ OperationStats sum_of(const StatsByOperation& stats) {
   return sum;
 }
 
-HistoryResult check_history(const Checker& checker, const History& history,
-                            const CheckOptions& options, bool strict,
-                            const std::optional<TrialFacts>& trial) {
-  const TrialFacts facts = trial.value_or(TrialFacts());
-  std::optional<History> of_survivors;
-  // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
-  if (facts.excuses_crashed_nodes && checker.stores_data())
-    of_survivors = history_of_survivors(history);
-  const History& guaranteed_history = of_survivors ? *of_survivors : history;
+bool may_have_stopped(const History& history, std::optional<glomers::CrashTolerance> tolerance) {
+  const auto is_crash = [](const FaultSpan& fault) { return fault.spec->has(FaultSpec::kills); };
+  return tolerance == glomers::CrashTolerance::none &&
+         std::ranges::any_of(fault_spans(history), is_crash);
+}
 
-  HistoryResult results = {.workload = check(checker, guaranteed_history, options),
+HistoryResult check_history(const Checker& checker, const History& whole_history,
+                            CheckOptions options, bool strict,
+                            const std::optional<TrialFacts>& trial) {
+  using enum glomers::CrashTolerance;
+  const TrialFacts facts = trial.value_or(TrialFacts());
+  std::optional<History> shortened, of_survivors;  // copying a history is slow
+  const bool has_probes = !whole_history.empty() && whole_history.back().phase > Phase::final;
+  const History& history =
+      has_probes ? shortened.emplace(without_probes(whole_history)) : whole_history;
+  // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
+  const History& guaranteed = facts.tolerance == survivors && checker.stores_data()
+                                  ? of_survivors.emplace(history_of_survivors(history))
+                                  : history;
+
+  options.allows_empty_logs = strict && trial;
+  HistoryResult results = {.workload = check(checker, guaranteed, options),
                            .other_checks = facts.checks,
                            .stats = operation_stats(checker, history)};
   CheckResult& workload = results.workload;
-  if (trial || strict) {
-    check_nodes_recover(checker, history, facts.recovery_deadline, workload);
-    results.other_checks[stats_check] = check_some_succeed(history, results.stats);
-    results.other_checks["malformed-replies"] = check_reply_format(history);
+  ChecksByName& checks = results.other_checks;
+  set_strict_only(checks[stats_check] = check_some_succeed(history, results.stats), !trial);
+  set_strict_only(checks["malformed-replies"] = check_reply_format(history), !trial);
+  if (!may_have_stopped(history, facts.tolerance))
+    set_strict_only(checks["recovery"] = check_recovery(checker, whole_history),
+                    facts.tolerance <= none);
+  if (facts.tolerance > none) {
+    workload.findings.erase(finding_kind::incomplete_final_read);  // reported as lost instead
+    if (workload.count(finding_kind::lost) == 0)
+      checks["crash-tolerance"] = check_crash_tolerance(checker, guaranteed);
   }
-  // check_crash_tolerance() reports these as lost.
-  if (facts.checks_crash_tolerance) workload.findings.erase(finding_kind::incomplete_final_read);
-  if (facts.checks_crash_tolerance && workload.count(finding_kind::lost) == 0)
-    results.other_checks["crash-tolerance"] = check_crash_tolerance(checker, guaranteed_history);
+  if (workload.verdict() == Verdict::valid && results.stats.empty())
+    workload.add_strict_only("no-operations",
+                             "no operation completed, so there is nothing to check.");
+  find_causes(history, checks[causes_source]);
+  if (!facts.was_explored) find_timeouts(history, checks[causes_source]);
 
   results.passes_maelstrom = workload.verdict() == Verdict::valid;
-  for (auto& [name, result] : results.other_checks) {
+  if (strict) set_strict_only(workload, false);
+  results.verdict = workload.verdict();
+  for (auto& [name, result] : checks) {
     if (name == stats_check || name == availability_check)
       results.passes_maelstrom &= result.verdict() == Verdict::valid;
-    if (strict) promote_strict_findings(result);
+    if (strict) set_strict_only(result, false);
     results.verdict = std::max(results.verdict, result.verdict());
   }
-  if (strict) promote_strict_findings(workload);
-  if (results.passed() && workload.verdict() == Verdict::valid && results.stats.empty())
-    workload.add("no-operations", "no operation completed, so there is nothing to check.", {},
-                 Verdict::invalid, /*strict_only=*/!strict);
-  results.verdict = std::max(results.verdict, workload.verdict());
-  results.explanations = explain(history, workload, results.other_checks);
+  if (!results.passed()) results.explanations = explain(whole_history, workload, checks);
+  add_notes(workload, results);
+  for (const auto& [name, result] : checks) add_notes(result, results);
   return results;
 }
 
@@ -148,19 +228,6 @@ std::set<std::string> HistoryResult::anomalies() const {
 std::string HistoryResult::first_anomaly() const {
   const std::vector<Explanation> all = explained_anomalies();
   return all.empty() ? "" : all.front().kind;
-}
-
-std::map<std::string, std::string> HistoryResult::strict_only_notes() const {
-  std::map<std::string, std::string> notes;
-  const auto add = [&](const CheckResult& result) {
-    for (const auto& [kind, findings] : result.findings)
-      if (const Finding& first = findings.front(); first.strict_only)
-        notes[kind] =
-            "--strict would fail this test: " + title_of(first) + ": " + first.sentence.text;
-  };
-  add(workload);
-  for (const auto& [name, result] : other_checks) add(result);
-  return notes;
 }
 
 }  // namespace eddy

@@ -6,10 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "glomers/declaration.hpp"
 #include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/explanations.hpp"
 
-// Combines a workload's checker with the checks for all workloads, and explains failures.
+// Turns the findings of a run into its verdict, explanations and notes. All commands decide here.
 
 namespace eddy {
 
@@ -35,12 +36,16 @@ StatsByOperation operation_stats(const Checker& checker, const History& history)
 /// Adds up ok, fail and info.
 OperationStats sum_of(const StatsByOperation& stats);
 
+/// Remarks that do not affect a verdict, by topic. A search keeps the first on each topic.
+using Notes = std::map<std::string, std::string>;
+
 /// The results of all checks of one history.
 struct HistoryResult {
   Verdict verdict = Verdict::valid;            ///< the worst verdict of any check
   CheckResult workload;                        ///< the result of the workload's checker
   ChecksByName other_checks;                   ///< "availability", "quiescence", ...
   std::vector<Explanation> explanations = {};  ///< why the verdict is not valid
+  Notes notes = {};
   StatsByOperation stats;
   bool passes_maelstrom = false;  ///< whether the checks that Maelstrom also has are valid
 
@@ -51,22 +56,23 @@ struct HistoryResult {
   std::set<std::string> anomalies() const;
   /// Returns the kind of the first anomaly, or "".
   std::string first_anomaly() const;
-  /// Returns a note for each kind of finding that only --strict would count.
-  std::map<std::string, std::string> strict_only_notes() const;
 };
 
 /// Inputs to the checks that a history does not record.
 struct TrialFacts {
-  Time recovery_deadline = glomers::never;  ///< nodes must answer operations invoked after it
-  bool excuses_crashed_nodes = false;       ///< see history_of_survivors()
-  bool checks_crash_tolerance = false;      ///< see check_crash_tolerance()
-  ChecksByName checks = {};                 ///< results of the checks that the trial ran itself
+  /// The guarantee to check after crashes. If not set, Maelstrom's rules apply.
+  std::optional<glomers::CrashTolerance> tolerance = {};
+  bool was_explored = false;  ///< a schedule lost and delayed messages without recording a fault
+  ChecksByName checks = {};   ///< results of the checks that the trial ran itself
 };
 
+/// Whether the nodes may have stopped for good, because some crashed and they tolerate no crash.
+bool may_have_stopped(const History& history, std::optional<glomers::CrashTolerance> tolerance);
+
 /// Runs all checks of a history from any source, derives the verdict, and explains it. If `strict`,
-/// anomalies that Maelstrom overlooks also count. `trial` is not set for a saved history.
-HistoryResult check_history(const Checker& checker, const History& history,
-                            const CheckOptions& options, bool strict = false,
-                            const std::optional<TrialFacts>& trial = {});
+/// anomalies that Maelstrom overlooks also count. Without `trial`, nothing is known but the
+/// history, and only the workload's checker counts unless `strict`.
+HistoryResult check_history(const Checker& checker, const History& history, CheckOptions options,
+                            bool strict = false, const std::optional<TrialFacts>& trial = {});
 
 }  // namespace eddy

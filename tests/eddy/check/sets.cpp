@@ -68,7 +68,7 @@ class ElementScanner {
 
   void on_read(const Op& invocation, const Op& completion) {
     if (completion.value.is_null())
-      result_.add_strict_only("null-list", client_of(completion) + " read null instead of a list.");
+      result_.add_harmless("null-list", client_of(completion) + " read null instead of a list.");
     if (completion.value.is_number() || completion.value.is_boolean())
       throw OpError(completion, "the value of a read must be a list");
     // Maelstrom's checker treats a string as a list of characters and an object as a list of pairs,
@@ -83,15 +83,13 @@ class ElementScanner {
   }
 
   void on_present(const Op& invocation, const Op& completion, Element& element) {
-    const auto report = [&](const std::string& kind, const Sentence& what, Symptom symptom = {}) {
-      result_.add_strict_only(
-          kind, Sentence("{} read {}{}", client_of(completion), mention_value(element.value), what),
-          symptom);
+    const auto report = [&](const std::string& kind, const Sentence& what) {
+      result_.add_strict_only(kind, Sentence("{} read {}{}", client_of(completion),
+                                             mention_value(element.value), what));
     };
     if (!element.added)
       return report("never-" + add_,
-                    add_ == "add" ? ", which nobody had added." : ", which nobody had broadcast.",
-                    Symptom::unwritten_value);
+                    add_ == "add" ? ", which nobody had added." : ", which nobody had broadcast.");
     if (element.last_reader == &completion)
       return report("repeated", " more than once in one list.");
     element.last_reader = &completion;
@@ -271,6 +269,7 @@ std::vector<KeyedElement> set_elements(const Op& op) {
 Checker broadcast_checker() {
   return {.name = "broadcast",
           .operation_names = {"broadcast"},
+          .marks_final_reads = true,
           .check = std::bind_front(check_set_full, "broadcast"),
           .elements_of = set_elements,
           .check_propagation = check_value_propagation};

@@ -1,5 +1,7 @@
 #include "tests/eddy/check/text.hpp"
 
+#include <cctype>
+
 #include "glomers/json.hpp"
 
 namespace eddy {
@@ -28,6 +30,17 @@ std::string abbreviate(std::string text) {
   std::size_t end = max_bytes - dots.size();
   while (end > 0 && (text[end] & 0xc0) == 0x80) --end;  // do not split a UTF-8 character
   return text.substr(0, end).append(dots);
+}
+
+std::string without_numbers(const std::string& text) {
+  std::string result;
+  bool is_number = false;
+  for (const unsigned char c : text) {
+    const bool continues = is_number && (std::isxdigit(c) || c == 'x');
+    is_number = continues || std::isdigit(c);
+    if (!continues) result += is_number ? '#' : static_cast<char>(c);
+  }
+  return result;
 }
 
 std::string escape_controls(std::string_view text) {

@@ -55,6 +55,9 @@ std::string join(const Range& items, std::string_view separator) {
   return fmt::format("{}", fmt::join(items, separator));
 }
 
+/// Replaces each number, decimal or hexadecimal, with "#", so that texts can be compared.
+std::string without_numbers(const std::string& text);
+
 bool is_utf8(std::string_view text);
 
 /// Escapes control characters as "\x1b" or "\u202e" (except newlines and tabs) and invalid UTF-8 as

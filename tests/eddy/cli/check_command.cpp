@@ -14,13 +14,23 @@
 namespace eddy {
 namespace {
 
-/// Returns the path itself, or the history file in it if it is a directory.
+/// Returns the history file in a directory.
 std::string find_history(const std::string& path) {
-  if (!std::filesystem::is_directory(path)) return path;
   for (const char* name : {"history.jsonl", "history.edn"})
     if (const auto file = std::filesystem::path(path) / name; std::filesystem::exists(file))
       return file.string();
   throw UsageError(path + " contains neither history.jsonl nor history.edn");
+}
+
+/// Takes the options that decide a verdict from the saved test, unless the user has `given` them.
+void restore_options(SavedTest& saved, const std::set<std::string>& given, TestOptions& test) {
+  if (saved.options.contains("custom")) saved.options.erase("workload");  // only its name is known
+  for (const Flag& flag :
+       test_flags(test, {"workload", "strict", "consistency-models", "crash-tolerance"}))
+    if (const Json* const value = find_ptr(saved.options, flag.name);
+        value && !given.contains(flag.name))
+      flag.set(value->is_array() ? join<Strings>(*value, ",") : key_name(*value));
+  saved.facts.tolerance = test.crash_tolerance;
 }
 
 History read_file_or_input(const std::string& path) {
@@ -33,9 +43,9 @@ History read_file_or_input(const std::string& path) {
 
 }  // namespace
 
-int check_command(const Arguments& args) {
+int check_command(Arguments args) {
   TestOptions test;
-  test.workload = "";  // required
+  test.workload = "";  // required, unless the test was saved
   std::string file = "-";
   bool as_json = false;
   std::vector<Flag> flags = test_flags(test, {"workload", "strict", "consistency-models"});
@@ -43,35 +53,44 @@ int check_command(const Arguments& args) {
   flags.push_back({"json", "", &as_json, "print the checker's full result as JSON"});
   const auto given = args.parse({flags}, &file);
 
-  const WorkloadSpec& spec = find_workload(test.workload);
-  file = find_history(file);
+  if (fs::is_directory(file)) file = find_history(file);
   const std::string name = file == "-" ? "standard input" : file;
+  std::optional<SavedTest> saved;
+  if (fs::path(file).stem() == "history") saved = read_saved_test(fs::path(file).parent_path());
+  if (saved) restore_options(*saved, given, test);
+  const WorkloadSpec& spec = find_workload(test.workload);
   try {
-    const bool is_saved_test = std::filesystem::path(file).stem() == "history";
-    if (!given.contains("consistency-models") && spec.has_transactions && is_saved_test)
-      test.consistency_models = read_models(std::filesystem::path(file).parent_path());
-    const History history = read_file_or_input(file);
-    require_workload(spec.checker, history);
-    const TrialResult results = {
-        check_history(spec.checker, history, {test.consistency_models}, test.strict)};
+    TrialResult results;
+    if (saved && !saved->ending.error.empty()) {
+      results = saved->ending;  // the history is incomplete
+    } else {
+      const History history = read_file_or_input(file);
+      require_workload(spec.checker, without_probes(history));
+      results = {check_history(spec.checker, history, {test.consistency_models}, test.strict,
+                               saved ? std::optional(saved->facts) : std::nullopt)};
+    }
+    if (given.contains("consistency-models") && !spec.has_transactions)
+      add_notes({"--consistency-models does nothing in the workload " + spec.checker.name},
+                results.notes);
     if (as_json) {
       CheckResult all = results.workload;
       for (const auto& [check_name, result] : results.other_checks)
         all.findings.insert(result.findings.begin(), result.findings.end());
       Json json = to_json(all);
       json["valid"] = to_json(results.verdict);
+      if (!results.passed()) json["why"] = results.why();
       std::cout << dump_json(json, 2) << '\n';
     } else {
       std::cout << format_summary(results)
                 << labeled_line("history", name + ", checked as " + spec.checker.name);
     }
-    return exit_status_of(results.verdict);
+    return exit_status_of(results);
   } catch (const HistoryError& error) {
     throw UsageError(fmt::format("{}: {}", name, error.what()));
   }
 }
 
-int report_command(const Arguments& args) {
+int report_command(Arguments args) {
   std::string directory = "store/latest";
   args.parse({}, &directory);
   const std::filesystem::path path = directory;

@@ -84,7 +84,7 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
 
 }  // namespace
 
-int explore_command(const Arguments& args) {
+int explore_command(Arguments args) {
   TestOptions options = explore_defaults();
   options.workload = "";  // required
   ExploreOptions limits = {.processes = processor_count()};

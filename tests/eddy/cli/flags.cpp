@@ -51,17 +51,15 @@ OperationNumbers parse_ranges(const Flag& flag, const std::string& text) {
 
 std::string parse_word(const Flag& flag, const std::string& text) {
   const std::string word = flag.convert ? flag.convert(text) : text;
-  Strings choices = flag.choices;
-  std::erase(choices, "");
-  require_usage(choices.empty() || contains(choices, word),
-                fmt::format("'{}' is not one of {}", word, join(choices, ", ")));
+  require_usage(flag.choices.empty() || contains(flag.choices, word),
+                fmt::format("'{}' is not one of {}", word, join(flag.choices, ", ")));
   return word;
 }
 
 template <class T>
 void parse(const Flag& flag, const std::string& text, T& value) {
   if constexpr (std::is_same_v<T, bool>) {
-    require_usage(text.empty() || text == "true" || text == "false", "must be true or false");
+    require_usage(text == "true" || text == "false", "must be true or false");
     value = text != "false";
   } else if constexpr (std::is_same_v<T, std::string>) {
     value = parse_word(flag, text);
@@ -72,6 +70,7 @@ void parse(const Flag& flag, const std::string& text, T& value) {
   } else if constexpr (std::is_same_v<T, Strings>) {
     value.clear();
     for (const std::string& word : split(text, ',')) {
+      require_usage(!trim(word).empty(), "an item of the list is empty");
       value.push_back(parse_word(flag, trim(word)));
       require_usage(std::ranges::count(value, value.back()) == 1,
                     fmt::format("'{}' is given twice", value.back()));
@@ -128,7 +127,7 @@ std::string Flag::text() const {
 
 void Flag::set(const std::string& text) const {
   try {
-    require_usage(!text.empty() || min == 0, "must not be empty");
+    require_usage(!trim(text).empty(), "must not be empty");
     std::visit([&](auto* value) { parse(*this, text, *value); }, variable);
   } catch (const UsageError& error) {
     throw UsageError(fmt::format("--{}: {}", name, error.what()));
@@ -136,20 +135,18 @@ void Flag::set(const std::string& text) const {
 }
 
 std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>& flags,
-                                  std::string* operand) {
+                                  Strings& operands) {
   std::set<std::string> given;
   std::set<Flag::Variable> seen_lists;  // two flags may set the same list
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     if (word.size() < 2 || word[0] != '-') {
-      require_usage(operand != nullptr, "unexpected argument: " + word);
-      *operand = word;
-      operand = nullptr;
+      operands.push_back(word);
       continue;
     }
     const auto equals = word.find('=');
     const Flag& flag = flag_named(word.substr(0, equals), flags);
-    std::string text;
+    std::string text = "true";
     if (equals != std::string::npos) {
       text = word.substr(equals + 1);
     } else if (!flag.is_boolean()) {
@@ -158,7 +155,7 @@ std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>&
     }
     given.insert(flag.name);
     const bool appends = flag.value().is_array() && !seen_lists.insert(flag.variable).second;
-    flag.set(appends ? flag.text() + ',' + text : text);
+    flag.set(appends && !text.empty() ? flag.text() + ',' + text : text);
   }
   return given;
 }

@@ -25,10 +25,9 @@ struct Flag {
   std::string value_name;  ///< for --help: the N of `--rate N`
   Variable variable;
   std::string help;
-  double min = 0;  ///< of a number; for text or a list, 1 forbids an empty value
+  double min = 0;  ///< of a number
   double max = 1e9;
-  /// If not empty, the only allowed values. For an enum, the names of its values in order, with ""
-  /// for one that cannot be chosen.
+  /// If not empty, the only allowed values. For an enum, the names of its values in order.
   Strings choices = {};
   /// If set, converts each word of the value. May throw UsageError.
   std::string (*convert)(const std::string& word) = nullptr;
@@ -51,10 +50,10 @@ inline Flag with_choices(Flag flag, const Strings& choices) {
 }
 
 /// Parses a command line, sets the flags' variables, and returns the names of the flags that were
-/// given. If a flag is repeated, the last value wins, but lists are concatenated. One positional
-/// argument is allowed if `operand` is not null. Throws UsageError.
+/// given. If a flag is repeated, the last value wins, but lists are concatenated. Appends the words
+/// that are not options to `operands`. Throws UsageError, also for an empty value.
 std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>& flags,
-                                  std::string* operand = nullptr);
+                                  Strings& operands);
 
 /// Formats the flags and their defaults for --help. Omits flags without a help text. A help text
 /// may state the default itself.

@@ -7,6 +7,14 @@
 
 namespace eddy {
 
+namespace {
+
+bool has_delays(const TestOptions& options) {
+  return options.latency_ms > 0 || !options.faults.empty();
+}
+
+}  // namespace
+
 std::vector<Flag> test_flags(TestOptions& test) {
   return {
       {"workload", "WORKLOAD", &test.workload,
@@ -55,11 +63,12 @@ std::vector<Flag> test_flags(TestOptions& test) {
       {"p-loss", "P", &test.p_loss, "probability that `loss` drops a message", 1e-6, 1},
       {"p-duplicate", "P", &test.p_duplicate, "probability that `duplicate` repeats a message",
        1e-6, 1},
-      with_choices({"crash-tolerance", "LEVEL", &test.crash_tolerance,
-                    "data that must survive crashes: durable (everything acknowledged) or "
-                    "survivors (only data on surviving nodes). Default with --nemesis crash-stop: "
-                    "the level that the node declares, or else durable"},
-                   {"", "survivors", "durable"}),
+      with_choices(
+          {"crash-tolerance", "LEVEL", &test.crash_tolerance,
+           "data that must survive crashes: durable (everything acknowledged), "
+           "survivors (only data on surviving nodes) or none. Default with --nemesis crash-stop: "
+           "the level that the node declares, or else durable"},
+          {"none", "survivors", "durable"}),
       {"availability", "FRACTION", &test.availability,
        "minimum fraction of operations that must succeed, or `total`", 0, 1},
       {"strict", "", &test.strict,
@@ -69,7 +78,6 @@ std::vector<Flag> test_flags(TestOptions& test) {
        .variable = &test.consistency_models,
        .help = "models that transactions must satisfy, e.g. read-committed or serializable; "
                "tests/eddy/docs/workloads.md lists them all",
-       .min = 1,
        .choices = consistency_model_names(),
        .convert = canonical_model_name},
       {"log-stderr", "", &test.log_stderr, "print what the nodes log"},
@@ -101,8 +109,19 @@ Test finish_options(TestOptions& options, const std::set<std::string>& given) {
   for (const char* name : {"nodes", "node", "nodes-file"})
     note_unless(name, !given.contains("node-count"), "with --node-count, as in Maelstrom");
 
+  if (options.bin.empty())
+    options.notes.push_back("there is no --bin, so this tested the repository's solution, " +
+                            resolve(options).program);
+
   Test test = resolve(options);
   validate(test);
+  require_usage(!given.contains("delivery") || has_delays(options),
+                "--delivery needs --latency or --nemesis: no message is delayed");
+  require_usage(!options.crash_tolerance || options.has_fault(FaultSpec::kills),
+                "--crash-tolerance needs a fault that kills nodes: add kill to --nemesis");
+  require_usage(options.crash_tolerance != glomers::CrashTolerance::durable ||
+                    spec.checker.elements_of || spec.checker.check_final_state,
+                "--crash-tolerance durable: eddy does not know what data there is " + in_workload);
   for (const std::string fault : {"loss", "duplicate"})
     require_usage(!given.contains("p-" + fault) || contains(fault_names(options.faults), fault),
                   fmt::format("--p-{0} needs --nemesis {0}", fault));
@@ -110,6 +129,7 @@ Test finish_options(TestOptions& options, const std::set<std::string>& given) {
 }
 
 Json to_json(Test test) {
+  test.options.crash_tolerance = test.tolerance;
   Json json = {{"node-arguments", test.options.node_arguments}};
   for (const Flag& flag : test_flags(test.options))
     if (Json value = flag.value(); !value.is_null()) json[flag.name] = std::move(value);
@@ -128,6 +148,7 @@ std::string command_line(TestOptions options, const std::string& command, TestOp
   defaults.workload = options.workload;
   defaults.seed = options.seed;
   // Shrinking may have removed a fault, and its option is rejected without it.
+  if (!has_delays(options)) options.delivery = defaults.delivery;
   if (!options.has_fault(FaultKind::loss)) options.p_loss = defaults.p_loss;
   if (!options.has_fault(FaultKind::duplicate)) options.p_duplicate = defaults.p_duplicate;
   if (!options.node_names.empty()) {

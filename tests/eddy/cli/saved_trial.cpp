@@ -70,8 +70,7 @@ class SavedTrial {
     const bool is_shrunk = !options_.no_shrink && can_shrink(trial_) && try_shrinking();
     if (!is_shrunk) show_details();
     // In an exploration, a schedule in which a node crashes counts like any other that fails.
-    const bool has_error = !trial_.result.error.empty() && !options_.driver;
-    return has_error ? exit_error : exit_status_of(trial_.result.verdict);
+    return options_.driver ? exit_status_of(trial_.result.verdict) : exit_status_of(trial_.result);
   }
 
  private:
@@ -82,15 +81,15 @@ class SavedTrial {
         {"options", to_json(test_)}, {"again", options_.again}, {"build", build_text()}};
     if (options_.driver) provenance["schedule"] = options_.deviations;
     write_results(directory_, trial_, provenance);
-    if (!log_.messages().empty()) save_events();  // there are none if no node started
+    write_file(directory_ / "history.jsonl", to_jsonl(trial_.history));
+    if (!log_.messages().empty()) save_messages();  // there are none if no node started
     write_report(directory_);
   } catch (const std::exception&) {
     std::cout << labeled_line("again", options_.again) << std::flush;
     throw;
   }
 
-  void save_events() {
-    write_file(directory_ / "history.jsonl", to_jsonl(trial_.history));
+  void save_messages() {
     write_file(directory_ / "messages.jsonl.gz", gzip(log_.to_jsonl(trial_.began)));
     if (trial_.result.passed()) {
       for (const std::string& node : test_.nodes)  // they are large, and only for debugging
@@ -148,6 +147,7 @@ class SavedTrial {
     if (test_.options.targeted && !was_interrupted)
       std::cout << labeled_line("faults", faults.empty() ? "none required" : "required: " + faults);
     smallest.save();
+    write_report(directory_);  // again, with a link to the smallest test
     smallest.show_details();
     return true;
   }

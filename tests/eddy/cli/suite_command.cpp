@@ -36,11 +36,28 @@ struct SuiteOptions {
   bool json = false;
 };
 
+/// Splits the text at spaces, except between single or double quotes. Nothing else is special.
+Strings split_words(const std::string& text) {
+  Strings words;
+  char quote = 0;
+  bool is_in_word = false;
+  for (const char c : text) {
+    const bool is_space = !quote && (c == ' ' || c == '\t');
+    if (!is_space && !is_in_word) words.emplace_back();
+    is_in_word = !is_space;
+    if (quote ? c == quote : c == '\'' || c == '"')
+      quote = quote ? '\0' : c;
+    else if (!is_space)
+      words.back() += c;
+  }
+  require_usage(!quote, "a quote is not closed: " + text);
+  return words;
+}
+
 /// Whether the part's options contain this flag. The node's arguments do not count.
 bool has_flag(const SuitePart& part, const std::string& flag) {
-  std::istringstream words(part.options);
-  for (std::string word; words >> word && word != "--";)
-    if (word.substr(0, word.find('=')) == flag) return true;
+  for (const std::string& word : split_words(part.options))
+    if (word == "--" || word.substr(0, word.find('=')) == flag) return word != "--";
   return false;
 }
 
@@ -91,7 +108,8 @@ fs::path program_of(const SuitePart& part, const SuiteOptions& options) {
     for (const std::string& word : options.programs) {
       if (!word.starts_with(name + '=')) continue;
       fs::path file = word.substr(name.size() + 1);
-      if (fs::exists(options.bin_dir / file)) file = options.bin_dir / file;
+      if (!file.has_parent_path() && fs::exists(options.bin_dir / file))
+        file = options.bin_dir / file;
       require_usage(fs::is_regular_file(file), fmt::format("--program {}: no such program", word));
       return fs::absolute(file);
     }
@@ -139,16 +157,19 @@ std::vector<SuitePart> read_parts(const SuiteOptions& options) {
   return parts;
 }
 
-/// Returns the shell command that runs a part, and saves its files in the directory `store`.
-std::string command_of(const SuitePart& part, const SuiteOptions& options, const fs::path& store) {
-  std::string command = fmt::format("exec {} test --seed 1 --store {}",
-                                    shell_quote(executable_path()), shell_quote(store));
-  if (!options.maelstrom.empty())  // it writes store/ into its working directory
-    command =
-        fmt::format("cd {} && exec {} test", shell_quote(store), shell_quote(options.maelstrom));
-  if (options.simulate) command += " --simulate";
-  if (!part.program.empty()) command += " --bin " + shell_quote(part.program);
-  return fmt::format("{} {} >{} 2>&1", command, part.options, shell_quote(store / "output.txt"));
+/// Replaces this process with the test of a part, which saves its files in the directory `store`.
+int exec_part(const SuitePart& part, const SuiteOptions& options, const fs::path& store) {
+  Strings command = {executable_path(), "test", "--seed", "1", "--store", store};
+  if (!options.maelstrom.empty()) {
+    command = {options.maelstrom, "test"};
+    fs::current_path(store);  // it writes store/ into its working directory
+  }
+  if (options.simulate) command.push_back("--simulate");
+  if (!part.program.empty()) command.insert(command.end(), {"--bin", part.program});
+  for (const std::string& word : split_words(part.options)) command.push_back(word);
+  const int output =
+      open((store / "output.txt").c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+  exec_program(command, {open("/dev/null", O_RDONLY | O_CLOEXEC), output, output});
 }
 
 /// Reads the results of a part that has ended, and prints them unless the part will run again.
@@ -168,10 +189,18 @@ void finish_part(SuitePart& part, const SuiteOptions& options, const fs::path& d
   if (!options.json && (is_rerun || !part.may_rerun)) std::cout << format_row(part) << std::flush;
 }
 
-/// Runs the parts in parallel until all have ended, or until an interrupt.
+/// Describes a part that is running. Maelstrom may take minutes to check a history.
+std::string describe_progress(const SuitePart& part, const fs::path& directory) {
+  const bool is_checking = fs::exists(directory / part.name / "store/current/history.edn");
+  return part.name + (is_checking ? " (Maelstrom is checking its history)" : "");
+}
+
+/// Runs the parts in parallel until all have ended, or until an interrupt. `later_count` more parts
+/// will follow.
 void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
-                  const fs::path& directory) {
+                  const fs::path& directory, std::size_t later_count = 0) {
   std::map<SuitePart*, ChildProcess> running;
+  const auto started = std::chrono::steady_clock::now();
   ProgressLine progress;
   while (!is_interrupted() && !(waiting.empty() && running.empty())) {
     const auto ended =
@@ -183,19 +212,22 @@ void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
     } else if (!waiting.empty() && (!options.simulate || running.size() < processor_count())) {
       const fs::path store = directory / waiting[0]->name;
       fs::create_directories(store);
-      const std::string command = command_of(*waiting[0], options, store);
-      running.try_emplace(waiting[0],
-                          [&] { return execl("/bin/sh", "sh", "-c", command.c_str(), nullptr); });
+      running.try_emplace(waiting[0], [&] { return exec_part(*waiting[0], options, store); });
       waiting.erase(waiting.begin());
       // Stagger the starts, when programs use the most CPU time.
       if (!options.simulate) std::this_thread::sleep_for(500ms);
     } else {
-      progress.show(fmt::format("parts: {} running, {} waiting", running.size(), waiting.size()));
+      Strings names;
+      for (const auto& [part, process] : running)
+        names.push_back(describe_progress(*part, directory));
+      progress.show(fmt::format("running {} for {} s; {} more to come", join(names, ", "),
+                                (std::chrono::steady_clock::now() - started) / 1s,
+                                waiting.size() + later_count));
       std::this_thread::sleep_for(20ms);
     }
   }
-  for (auto& [part, shell] : running) shell.send_signal(SIGTERM);
-  for (auto& [part, shell] : running) shell.terminate(cleanup_period);
+  for (auto& [part, process] : running) process.send_signal(SIGTERM);
+  for (auto& [part, process] : running) process.terminate(cleanup_period);
 }
 
 /// Whether the part needs the machine to itself. Other parts could make it miss a time limit,
@@ -219,8 +251,9 @@ void run_parts(std::vector<SuitePart>& parts, const SuiteOptions& options,
       together.push_back(&part);
     }
   }
-  run_together(together, options, directory);
-  for (SuitePart* part : alone) run_together({part}, options, directory);
+  std::size_t left = alone.size();
+  run_together(together, options, directory, left);
+  for (SuitePart* part : alone) run_together({part}, options, directory, --left);
   for (SuitePart& part : parts)
     if (part.may_rerun) run_together({&part}, options, directory);
 }
@@ -251,7 +284,7 @@ int run_suite(const SuiteOptions& options) {
 
 }  // namespace
 
-int suite_command(const Arguments& args) {
+int suite_command(Arguments args) {
   SuiteOptions options;
   const std::vector<Flag> flags = {
       {"bin-dir", "DIR", &options.bin_dir,

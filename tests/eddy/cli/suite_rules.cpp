@@ -119,7 +119,7 @@ std::filesystem::path find_program(const std::filesystem::path& directory, const
 
 void judge_part(const Json& results, SuitePart& part) {
   using enum SuitePart::Status;
-  const Json verdict = results.value("maelstrom", results).value("valid", Json());
+  const Json verdict = results.value("valid", Json());
   part.status = verdict == true ? valid : verdict == false ? invalid : unknown;
   if (results.contains("error")) part.status = error;
   part.why = results.value("why", "");

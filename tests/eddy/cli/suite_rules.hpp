@@ -16,7 +16,7 @@ namespace eddy {
 std::filesystem::path find_program(const std::filesystem::path& directory, const std::string& part,
                                    const std::string& workload);
 
-/// Judges the part by its limits and its results.json. Uses Maelstrom's verdict, if any.
+/// Judges the part by its limits and its results.json.
 void judge_part(const Json& results, SuitePart& part);
 
 }  // namespace eddy

@@ -93,9 +93,9 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOption
 /// Appends the non-blank lines of a file to `names`.
 void read_node_names(const std::string& file, Strings& names) {
   std::ifstream lines(file);
-  require_usage(lines.is_open(), "--nodes-file cannot be read");
   for (std::string line; std::getline(lines, line);)
     if (const std::string name = trim(line); !name.empty()) names.push_back(name);
+  require_usage(lines.is_open() && !names.empty(), "--nodes-file cannot be read, or is empty");
 }
 
 /// Returns the named faults in the order of --help. The name "default" stands for those default
@@ -115,7 +115,7 @@ FaultKinds expand_faults(const Strings& named, int node_count) {
 
 }  // namespace
 
-int test_command(const Arguments& args) {
+int test_command(Arguments args) {
   TestOptions options;
   SaveOptions save;
   SeedLimits limits = {.processes = processor_count()};
@@ -175,7 +175,7 @@ int test_command(const Arguments& args) {
   return status;
 }
 
-int fuzz_command(const Arguments& args) {
+int fuzz_command(Arguments args) {
   TestOptions options;
   options.workload = "";  // required
   Strings named = {"default"};
@@ -211,8 +211,6 @@ int fuzz_command(const Arguments& args) {
   options.simulate = options.strict = true;
   options.node_arguments = args.node_args;
   options.faults = expand_faults(named, node_count);
-  require_usage(!options.crash_tolerance || options.has_fault(FaultSpec::kills),
-                "--crash-tolerance needs a fault that kills nodes, as in --nemesis default,kill");
   const Test base = finish_options(options, given);
   const std::string declared = base.declared ? base.declared->consistency_model : "";
   if (!given.contains("consistency-models"))

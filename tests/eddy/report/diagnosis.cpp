@@ -31,20 +31,9 @@ bool carries(const Json& json, const Json& value) {
          });
 }
 
-/// Whether a string or field name in `json` contains the key, other than inside a longer number.
-bool mentions_key(const Json& json, const std::string& key) {
-  const auto has_key = [&](const std::string& text) {
-    const auto is_digit = [&](std::size_t i) {
-      return i < text.size() && text[i] >= '0' && text[i] <= '9';
-    };
-    for (std::size_t at = 0; (at = text.find(key, at)) != std::string::npos; ++at)
-      if (!is_digit(at - 1) && !is_digit(at + key.size())) return true;
-    return false;
-  };
-  if (!json.is_structured()) return json.is_string() && has_key(json.get<std::string>());
-  for (auto part = json.begin(); part != json.end(); ++part)
-    if ((json.is_object() && has_key(part.key())) || mentions_key(*part, key)) return true;
-  return false;
+/// Later messages, such as those of probes, cannot have affected a finding.
+Time end_of_history(const Trial& trial) {
+  return trial.history.empty() ? Time::max() : Time(trial.history.back().time_ns);
 }
 
 /// The cause of a finding, as inferred from the messages.
@@ -85,6 +74,7 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
   std::map<std::string, Time> last_seen;  // when each node last sent or received the value
   std::map<std::string, std::vector<const LoggedMessage*>> sent_to;
   for (const LoggedMessage& message : log.messages()) {
+    if (message.sent - trial.began > end_of_history(trial)) break;
     if (!contains(message.body, text)) continue;  // much faster than parsing
     // If the sender never received the value, the same number means something else.
     const bool is_server = message.traffic == Traffic::Kind::server;
@@ -121,13 +111,19 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
       if (!cause.message->lost.empty()) return cause;
       if (!fallback.message) fallback = cause;
     }
-    if (fallback.text.empty()) fallback.text = prefix + "no node sent it.";
+    if (fallback.text.empty())
+      fallback.text =
+          fmt::format("{} lacks value {}, and no message to it contained that value.", node, text);
   }
   return fallback;
 }
 
-/// Finds a key for which the last reply of seq-kv to the reader's node was stale.
-Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
+/// Finds a stale reply of seq-kv to the reader's node: one during the read, or else the last one
+/// for some key, which the node may have kept.
+Cause explain_stale_read(const MessageLog& log, const Trial& trial, const Op& read) {
+  const Time began = trial.began;
+  const Time invoked =
+      began + Time(pair_ops(trial.history)[&read - trial.history.data()].partner->time_ns);
   std::map<std::pair<std::string, Json>, Json> requests;  // by sender and msg_id
   std::map<Json, Json> newest;                            // by key
   std::map<Json, Cause> stale;                            // by key
@@ -149,7 +145,7 @@ Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
     if (message.dest != read.node || type_of(request) != "read" || message.received.empty() ||
         (type_of(body) != "read_ok" && !is_missing))
       continue;
-    stale.erase(key);
+    if (stale.contains(key) && stale[key].message->sent < invoked) stale.erase(key);
     if (body["value"] == newest[key]) continue;
     stale[key] = {fmt::format("seq-kv gave {} a stale read: {} for key {}, whose value was {}. To "
                               "read the latest state, first write a new value to any key.",
@@ -160,8 +156,9 @@ Cause explain_stale_read(const MessageLog& log, Time began, const Op& read) {
   return stale.empty() ? Cause() : stale.begin()->second;
 }
 
-/// Describes where a kafka message was when a poll skipped it.
-Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation& skip) {
+/// Describes how far the send of a kafka message had come when a poll skipped it. The messages
+/// between nodes cannot say more, because values and offsets are the same small numbers.
+std::string explain_skip(const Trial& trial, const Explanation& skip) {
   const Json& key = skip.sentence.key;
   const Json& value = skip.sentence.value;
   const std::vector<Operation> operations = completed_operations(trial.history);
@@ -169,7 +166,8 @@ Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation&
     return op.completion.index == skip.sentence.op_indices.front();
   });
   const auto send = std::ranges::find_if(operations, [&](const Operation& op) {
-    return op.invocation.f == "send" && op.invocation.value[0] == Json::array({"send", key, value});
+    return op.invocation.phase == Phase::main && op.invocation.f == "send" &&
+           op.invocation.value[0] == Json::array({"send", key, value});
   });
   if (poll == operations.end() || send == operations.end()) return {};
   const auto when = [&](Time time) {
@@ -177,94 +175,12 @@ Cause explain_skip(const MessageLog& log, const Trial& trial, const Explanation&
            : time < Time(poll->completion.time_ns) ? "during"
                                                    : "after";
   };
-  const std::string& origin = send->invocation.node;
-  const std::string& reader = poll->invocation.node;
   const Time acknowledged(send->completion.time_ns);
-  Cause cause = {fmt::format(" {} received message {} {} the poll, and {}.", origin,
-                             short_json(value), when(Time(send->invocation.time_ns)),
-                             send->completion.type == OpType::ok
-                                 ? fmt::format("acknowledged it {} the poll", when(acknowledged))
-                                 : "never acknowledged it")};
-  // Find the first message that took the key and value to the reader's node, or else the last one
-  // that took them to a service.
-  for (const LoggedMessage& message : log.messages()) {
-    const Time sent = message.sent - trial.began;
-    const bool is_stored =
-        message.src == origin && contains(service_names, message.dest) && sent <= acknowledged;
-    const bool is_passed_on =
-        message.dest == reader && reader != origin && !contains(service_names, message.src);
-    if (message.traffic != Traffic::Kind::server || sent < Time(send->invocation.time_ns) ||
-        !(is_stored || is_passed_on) || !contains(message.body, dump_json(value)))
-      continue;
-    const Json payload = payload_of(message);
-    if (!carries(payload, value) || !mentions_key(payload, key.get<std::string>())) continue;
-    cause.message = &message;
-    if (is_passed_on) break;
-  }
-  if (!cause.message) return cause;
-  const LoggedMessage& carrier = *cause.message;
-  const std::string fate =
-      carrier.received.empty()
-          ? "never arrived"
-          : fmt::format("arrived {} the poll", when(carrier.received[0] - trial.began));
-  cause.text += fmt::format(" A message with that key and value {}: {} -> {} {}", fate, carrier.src,
-                            carrier.dest, abbreviate(carrier.body));
-  return cause;
-}
-
-/// If the nodes never communicated although the workload needs it, lists that as the first cause.
-void explain_no_traffic(const Trial& trial, std::vector<Explanation>& all) {
-  const Strings& nodes = trial.test.nodes;
-  if (all.empty() || all[0].source != workload_check) return;
-  if (!trial.test.spec->checker.stores_data() || nodes.size() == 1) return;
-  if (trial.traffic.server_messages > 0 || all[0].kind == finding_kind::mismatched_reply) return;
-  Sentence alone =
-      "nodes sent nothing to each other or to services, so each has only its own data.";
-  alone.nodes = nodes;
-  all.insert(all.begin(), {{.kind = "alone", .sentence = alone}, causes_source});
-}
-
-/// Reports operations that timed out although no fault was active: as an explanation, or as a note
-/// if the test passed.
-void explain_timeouts(const Trial& trial, TrialResult& result) {
-  if (trial.was_explored) return;  // a schedule loses and delays messages without a fault
-  const std::vector<FaultSpan> faults = fault_spans(trial.history);
-  std::map<std::string, std::size_t> totals;  // by operation type
-  std::vector<const Op*> timeouts;            // invocations, all of the same type
-  std::set<std::string> nodes;
-  for (const Operation& op : completed_operations(trial.history)) {
-    const Op& invocation = op.invocation;
-    const auto overlaps = [&](const FaultSpan& fault) {
-      return fault.overlaps(invocation.time_ns, op.completion.time_ns);
-    };
-    const auto was_ignored = [&](const SilencedNode& each) {
-      return each.node == invocation.node && each.time - trial.began < Time(op.completion.time_ns);
-    };
-    if (std::ranges::any_of(faults, overlaps) ||
-        std::ranges::any_of(trial.violations.silenced, was_ignored))
-      continue;
-    ++totals[invocation.f];
-    if (op.completion.error != net_timeout) continue;
-    if (!timeouts.empty() && timeouts.front()->f != invocation.f) continue;
-    timeouts.push_back(&invocation);
-    nodes.insert(invocation.node);
-  }
-  if (timeouts.empty()) return;
-
-  const Op& first = *timeouts.front();
-  const std::string text =
-      fmt::format("{} of {} `{}` operations timed out while no fault was active; see the log of {}",
-                  timeouts.size(), totals[first.f], first.f, join(nodes, ", "));
-  if (result.passed()) {
-    result.notes.push_back(text);
-    return;
-  }
-  // Frequent timeouts probably caused the other findings, so they are listed first.
-  std::vector<Explanation>& explanations = result.explanations;
-  const bool are_frequent = 10 * timeouts.size() >= totals[first.f];
-  explanations.insert(
-      are_frequent ? explanations.begin() : explanations.end(),
-      {{.kind = "unanswered", .sentence = mention(first, text + '.')}, causes_source});
+  return fmt::format(" {} received message {} {} the poll, and {}.", send->invocation.node,
+                     short_json(value), when(Time(send->invocation.time_ns)),
+                     send->completion.type == OpType::ok
+                         ? fmt::format("acknowledged it {} the poll", when(acknowledged))
+                         : "never acknowledged it");
 }
 
 /// If a node died, appends the last message that it received to the error.
@@ -284,7 +200,8 @@ void add_last_message(const MessageLog& log, TrialResult& result) {
 }
 
 struct TimelineEvent {
-  enum Kind { other, operation, named, notice };  ///< `named`: an explanation refers to it
+  /// `named`: an explanation refers to it. `essential`: the first one does, or it is a notice.
+  enum Kind { other, operation, named, essential };
 
   Time time;
   std::string text;
@@ -299,6 +216,7 @@ std::string describe_in_timeline(const Op& op) {
   if (op.process != nemesis_process)
     text = fmt::format("{}: {} {}", client_of(op).text, to_string(op.type), op.f);
   if (!op.value.is_null()) text += ' ' + short_json(op.value);
+  text += describe_other_requests(op);
   return op.error.is_null() ? text : text + ", " + short_json(op.error);
 }
 
@@ -368,23 +286,28 @@ std::map<std::size_t, std::size_t> count_repeats(const Trial& trial, const Messa
   return shown;
 }
 
-/// Selects notices and the lines that explanations name, then the faults and operations of a small
-/// test, then the lines that follow any of these most closely. If an error ended the test, selects
-/// the last lines instead.
+/// Selects all essential lines, then those that explanations name, then the faults and operations
+/// of a small test, then the lines that follow any of these most closely. If an error ended the
+/// test, selects the last lines instead.
 Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Kind>& kinds,
                        bool has_error) {
   constexpr std::size_t max_lines = 40;
+  if (lines.empty()) return {};
   const bool prefers_operations =
       std::ranges::count(kinds, TimelineEvent::operation) <= std::ptrdiff_t{max_lines / 2} ||
-      !contains(kinds, TimelineEvent::named);
+      std::ranges::max(kinds) < TimelineEvent::named;
   std::set<std::pair<std::size_t, std::size_t>> ranking;  // rank and line number
   std::size_t rank = kinds.size();
   for (std::size_t i = 0; i < kinds.size(); ++i) {
-    const bool is_named = kinds[i] == TimelineEvent::named || kinds[i] == TimelineEvent::notice;
+    const bool is_named = kinds[i] >= TimelineEvent::named;
     const bool is_key = is_named || (kinds[i] == TimelineEvent::operation && prefers_operations);
     rank = is_key ? 1 : rank + 1;
     const std::size_t distance_to_end = kinds.size() - i;
-    ranking.emplace(has_error ? distance_to_end : is_named ? 0 : rank, i);
+    ranking.emplace(kinds[i] == TimelineEvent::essential ? 0
+                    : has_error                          ? distance_to_end
+                    : is_named                           ? 1
+                                                         : 1 + rank,
+                    i);
   }
 
   std::set<std::size_t> selected;
@@ -397,7 +320,7 @@ Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Ki
       longer.push_back(lines[i]);
     }
     if (!selected.contains(lines.size() - 1)) longer.push_back("    ...");
-    if (longer.size() > max_lines) break;
+    if (longer.size() > max_lines && line_rank > 0) break;
     excerpt = longer;
   }
   return excerpt;
@@ -410,10 +333,8 @@ TrialResult diagnose(const Trial& trial, const MessageLog& log) {
   add_last_message(log, result);
   if (!result.error.empty()) return result;
   std::vector<Explanation>& explanations = result.explanations;
-  explain_no_traffic(trial, explanations);
-  explain_timeouts(trial, result);
 
-  // The other causes need every message, and the log has none from a silenced node.
+  // The causes need every message, and the log has none from a silenced node.
   const std::string silenced = finding_kind::silenced;
   if (!log.is_complete() || std::ranges::count(explanations, silenced, &Finding::kind) > 0)
     return result;
@@ -422,14 +343,12 @@ TrialResult diagnose(const Trial& trial, const MessageLog& log) {
     Cause cause;
     if (explanation.symptom == Symptom::low_sum) {
       const Op& read = *find_op(trial.history, explanation.sentence.op_indices.front());
-      cause = explain_stale_read(log, trial.began, read);
+      cause = explain_stale_read(log, trial, read);
     } else if (explanation.symptom == Symptom::missing_value) {
       cause = explain_lost_value(log, trial, value, explanation.sentence.nodes);
       if (cause.text.empty()) cause = explain_lost_value(log, trial, value, trial.test.nodes);
     } else if (explanation.symptom == Symptom::skipped_message) {
-      const Cause context = explain_skip(log, trial, explanation);  // not necessarily the cause
-      explanation.sentence.text += context.text;
-      cause.message = context.message;
+      explanation.sentence.text += explain_skip(trial, explanation);  // not necessarily the cause
     }
     explanation.cause = cause.text;
     if (cause.message) explanation.message = cause.message->id;
@@ -456,17 +375,19 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
       events.push_back({time - trial.began, "LOST", kind, &message, true});
   }
   const std::set<std::int64_t> named_ops = trial.mentioned_ops();
+  const std::set<std::int64_t> essential_ops = trial.mentioned_ops(/*explanation_count=*/1);
   for (const Op& op : trial.history) {
-    const TimelineEvent::Kind kind = named_ops.contains(op.index) ? named
-                                     : op.phase == Phase::final   ? other
-                                                                  : operation;
+    const TimelineEvent::Kind kind = essential_ops.contains(op.index) ? essential
+                                     : named_ops.contains(op.index)   ? named
+                                     : op.phase != Phase::main        ? other
+                                                                      : operation;
     events.push_back({Time(op.time_ns), describe_in_timeline(op), kind});
   }
   std::ranges::stable_sort(events, {}, &TimelineEvent::time);
 
   // The event that killed a node may have come after the last operation.
   const bool has_error = !trial.result.error.empty();
-  const Time end(has_error || trial.history.empty() ? INT64_MAX : trial.history.back().time_ns);
+  const Time end = has_error ? Time::max() : end_of_history(trial);
   Strings lines;
   std::vector<TimelineEvent::Kind> kinds;  // one per line
   for (std::size_t i = 0; i < events.size() && events[i].time <= end; ++i) {
@@ -483,11 +404,11 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
     lines.push_back(
         fmt::format("(the trace has messages #{} to #{}; see the report for the others)",
                     shown.front().id, shown.back().id));
-    kinds.push_back(notice);
+    kinds.push_back(essential);
   }
   if (log.unrecorded_count() > 0) {
     lines.push_back(fmt::format("({} later messages were not recorded)", log.unrecorded_count()));
-    kinds.push_back(notice);
+    kinds.push_back(essential);
   }
   return {lines, select_excerpt(lines, kinds, has_error)};
 }

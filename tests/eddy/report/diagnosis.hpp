@@ -13,7 +13,7 @@ TrialResult diagnose(const Trial& trial, const MessageLog& log);
 
 struct Timeline {
   Strings lines;
-  Strings excerpt;  ///< the most important lines, with "..." for gaps; at most 40 in total
+  Strings excerpt;  ///< the most important lines, with "..." for gaps; usually at most 40
 };
 
 /// The timeline of a trial with more messages has only those around the first violation.

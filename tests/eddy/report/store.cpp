@@ -37,7 +37,8 @@ Json explanation_json(const Explanation& explanation) {
 }
 
 Json result_json(const TrialResult& result) {
-  Json json = {{"valid", to_json(result.verdict)}, {"notes", result.notes}};
+  Json json = {{"valid", to_json(result.verdict)}, {"notes", Json::array()}};
+  for (const auto& [topic, note] : result.notes) json["notes"].push_back(note);
   if (!result.passed()) json["why"] = result.why();
   for (const Explanation& each : result.explanations)
     json["explanations"].push_back(explanation_json(each));
@@ -46,7 +47,8 @@ Json result_json(const TrialResult& result) {
     return json;
   }
   json["workload"] = to_json(result.workload);
-  for (const auto& [name, check] : result.other_checks) json[name] = to_json(check);
+  for (const auto& [name, check] : result.other_checks)
+    if (name != causes_source) json[name] = to_json(check);
   const OperationStats all = sum_of(result.stats);
   json["stats"].update({{"count", all.count()},
                         {"ok-count", all.ok},
@@ -57,6 +59,14 @@ Json result_json(const TrialResult& result) {
     for (const auto& [name, q] : latency_quantiles_by_name)
       if (stats.ok > 0) json["latencies"][f][name] = stats.latency_ms(q);
   return json;
+}
+
+/// Returns the verdict of a check in results.json or results.edn.
+Verdict verdict_in(const Json& check) {
+  const Json* const valid = find_ptr(check, "valid");
+  return !valid || !valid->is_boolean() ? Verdict::unknown
+         : *valid == true               ? Verdict::valid
+                                        : Verdict::invalid;
 }
 
 bool is_maelstrom_run(const fs::path& directory) {
@@ -75,24 +85,62 @@ Json setting_of(const fs::path& directory, const std::string& name) {
   return read_edn(log.substr(begin, end - begin));
 }
 
-Json read_maelstrom_results(const fs::path& directory) try {
-  const History history = read_history(read_saved_history(directory));
-  const Json workload = setting_of(directory, "workload");
-  if (!workload.is_string()) throw std::runtime_error("jepsen.log does not name the workload");
-  const Checker& checker = find_checker(workload.get<std::string>());
-  Json json = result_json({check_history(checker, history, {read_models(directory)})});
+Json read_results_edn(const fs::path& directory) {
+  const fs::path file = directory / "results.edn";
+  return fs::exists(file) ? read_edn(read_file(file)) : Json::object();
+}
+
+Json read_maelstrom_options(const fs::path& directory) {
   const Json clients = setting_of(directory, "concurrency");
   const Json nodes = setting_of(directory, "nodes");
-  json["options"] = {{"workload", workload},
-                     {"concurrency", clients},
-                     {"node-count", nodes.is_array() ? Json(nodes.size()) : clients}};
+  Json options = {{"concurrency", clients},
+                  {"node-count", nodes.is_array() ? Json(nodes.size()) : clients}};
+  if (const Json name = setting_of(directory, "workload"); name.is_string())
+    options["workload"] = name;
+  for (const std::string name : setting_of(directory, "consistency-models"))
+    options["consistency-models"].push_back(canonical_model_name(name));
+  return options;
+}
 
-  const fs::path file = directory / "results.edn";
-  const Json theirs = fs::exists(file) ? read_edn(read_file(file)) : Json();
-  const Json* const valid = find_ptr(theirs, "valid");
-  const Json* const net = find_ptr(theirs, "net");
-  json["maelstrom"]["valid"] = valid ? *valid : to_json(Verdict::unknown);
-  if (net && net->contains("servers")) json["net"] = *net;
+/// The verdict and the figures are Maelstrom's. eddy's checker only explains a verdict that it
+/// shares.
+Json read_maelstrom_results(const fs::path& directory) try {
+  const History history = read_history(read_saved_history(directory));
+  const Json options = read_maelstrom_options(directory);
+  if (!options.contains("workload"))
+    throw std::runtime_error("jepsen.log does not name the workload");
+  const Checker& checker = find_checker(options["workload"]);
+  const Json theirs = read_results_edn(directory);
+
+  TrialResult result;
+  const Verdict of_workload = verdict_in(theirs.value("workload", Json()));
+  if (of_workload != Verdict::valid)
+    result = {
+        check_history(checker, history,
+                      {options.value("consistency-models", CheckOptions().consistency_models)})};
+  if (result.verdict != of_workload) result = {};
+  result.verdict = verdict_in(theirs);
+  result.stats = operation_stats(checker, history);
+  for (const auto& [name, check] : theirs.items())
+    if (check.is_object() && verdict_in(check) != Verdict::valid)
+      result.explanations.push_back({{name, "Maelstrom reports " + short_json(check)}, name});
+  if (theirs.empty())
+    result.explanations = {
+        {{"no-results", "Maelstrom wrote no results.edn; see jepsen.log."}, "error"}};
+  const auto cuts_link = [](const FaultSpan& span) {
+    return span.spec->kind == FaultKind::partition && !span.effects.empty();
+  };
+  const bool has_traffic = theirs.value("/net/servers/msg-count"_json_pointer, 1) > 0;
+  if (std::ranges::count(history, "stop-partition", &Op::f) > 0 &&
+      !(has_traffic && std::ranges::any_of(fault_spans(history), cuts_link)))
+    note_idle_faults({FaultKind::partition}, {}, result.notes);
+
+  Json json = result_json(result);
+  json["options"] = options;
+  for (const char* path : {"/net/servers", "/workload/stable-latencies", "/workload/lost-count",
+                           "/workload/worst-realtime-lag"})
+    if (const Json::json_pointer figure(path); theirs.contains(figure))
+      json[figure] = theirs[figure];
   return json;
 } catch (const HistoryError& error) {
   throw std::runtime_error(directory.string() + ": " + error.what());
@@ -112,6 +160,8 @@ std::string time_stamp() {
 fs::path create_store_directory(const fs::path& root, const std::string& workload) {
   const fs::path link = root / fmt::format("latest.{}", getpid());
   try {
+    if (const auto old = fs::symlink_status(root / "latest"); exists(old) && !is_symlink(old))
+      throw fs::filesystem_error("", root / "latest", std::make_error_code(std::errc::file_exists));
     fs::create_directories(root / workload);
     fs::path name = time_stamp();
     // Another trial may have begun in the same millisecond.
@@ -175,16 +225,32 @@ std::string read_saved_history(const fs::path& directory) {
   return read_file_if_any(directory / "history.jsonl");
 }
 
-Strings read_models(const fs::path& directory) try {
-  if (fs::exists(directory / "results.json"))
-    return read_results(directory).at("options").at("consistency-models");
-  const Json setting = setting_of(directory, "consistency-models");
-  if (!setting.is_array()) return CheckOptions().consistency_models;
-  Strings models;
-  for (const std::string name : setting) models.push_back(canonical_model_name(name));
-  return models;
+std::optional<SavedTest> read_saved_test(const fs::path& directory) try {
+  if (is_maelstrom_run(directory) && fs::exists(directory / "jepsen.log")) {
+    SavedTest saved = {read_maelstrom_options(directory)};
+    const Json availability = read_results_edn(directory).value(availability_check, Json());
+    if (verdict_in(availability) == Verdict::invalid)  // the only check that needs an option
+      saved.facts.checks[availability_check].add(availability_check,
+                                                 Sentence("Maelstrom reports {}", availability));
+    return saved;
+  }
+  const bool is_ours = fs::exists(directory / "report.html");  // then it must not be damaged
+  const Json results =
+      is_ours ? read_results(directory)
+              : try_parse(read_file_if_any(directory / "results.json")).value_or(Json());
+  if (!results.contains("options")) return std::nullopt;
+
+  SavedTest saved = {results["options"], {.was_explored = results.contains("schedule")}};
+  saved.ending.error = results.value("error", "");
+  saved.ending.verdict = verdict_in(results);
+  for (const auto& [name, check] : results.items())
+    if (name != workload_check && check.contains("findings"))
+      for (const Json& finding : check["findings"])
+        saved.facts.checks[name].add(finding.value("kind", ""), finding.value("text", ""), {},
+                                     Verdict::invalid, finding.contains("strict-only"));
+  return saved;
 } catch (const std::exception& error) {
-  throw HistoryError(error.what());
+  throw UsageError(error.what());
 }
 
 std::optional<Json::json_pointer> find_metric(const std::string& name) {

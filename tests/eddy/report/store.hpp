@@ -30,14 +30,23 @@ void write_file(const fs::path& path, const std::string& text);
 /// Writes results.json. It includes the fields of `provenance`, which say how the trial was run.
 void write_results(const fs::path& directory, const Trial& trial, const Json& provenance);
 
-/// If Maelstrom ran the test, checks its history, and adds Maelstrom's verdict and message counts.
+/// Returns results.json. If Maelstrom ran the test, converts its verdict and figures to that
+/// format.
 Json read_results(const fs::path& directory);
 
 /// Returns the history in the format of history.jsonl, or "" if there is none.
 std::string read_saved_history(const fs::path& directory);
 
-/// Returns the test's consistency models, or else Maelstrom's default. Throws HistoryError.
-Strings read_models(const fs::path& directory);
+/// What a test's directory records besides its history.
+struct SavedTest {
+  Json options;             ///< by the names of their flags
+  TrialFacts facts = {};    ///< without the crash tolerance, which is among the options
+  TrialResult ending = {};  ///< only its verdict and its error
+};
+
+/// Returns nothing if neither eddy nor Maelstrom has saved a test in the directory. Throws
+/// UsageError if its files are damaged.
+std::optional<SavedTest> read_saved_test(const fs::path& directory);
 
 /// Returns the place in results.json of a metric such as `msgs/op` or `send-p99-ms`, or nothing if
 /// no metric has that name.

@@ -12,16 +12,13 @@ std::string verdict_lines(const TrialResult& result) {
   if (!result.error.empty()) return labeled_line("error", result.error) + note_lines(result.notes);
   const std::vector<Explanation>& all = result.explanations;
   std::string text = labeled_line("verdict", names[static_cast<int>(result.verdict)]);
-  for (std::size_t i = 0; i < std::min(all.size(), max_explanations); ++i)
-    text +=
-        labeled_line(i == 0 ? "why" : "", join(format_explanation(all[i]), "\n              - "));
-  if (all.size() > max_explanations)
-    text += labeled_line("", "and {} more", all.size() - max_explanations);
-  text += note_lines(result.notes);
-  if (result.passed())
-    for (const auto& [kind, note] : result.strict_only_notes())
-      if (kind != finding_kind::silenced) text += labeled_line("note", note);  // noted above
-  return text;
+  std::set<std::string> shown;  // kinds
+  for (const Explanation& each : all)
+    if (shown.size() < max_explanations && shown.insert(each.kind).second)
+      text += labeled_line(shown.size() == 1 ? "why" : "",
+                           join(format_explanation(each), "\n              - "));
+  if (all.size() > shown.size()) text += labeled_line("", "and {} more", all.size() - shown.size());
+  return text + note_lines(result.notes);
 }
 
 /// Returns the counts of the operations, then the `traffic` lines, and then the latencies.
@@ -44,9 +41,9 @@ std::string labeled_line(const std::string& label, const std::string& text) {
   return fmt::format("{:11} {}\n", label, text);
 }
 
-std::string note_lines(const Strings& notes) {
+std::string note_lines(const Notes& notes) {
   std::string text;
-  for (const std::string& note : notes) text += labeled_line("note", note);
+  for (const auto& [topic, note] : notes) text += labeled_line("note", note);
   return text;
 }
 
@@ -66,7 +63,7 @@ std::string format_trial(const Trial& trial) {
 }
 
 std::string format_summary(const TrialResult& result) {
-  return verdict_lines(result) + metric_lines(result, "");
+  return verdict_lines(result) + (result.error.empty() ? metric_lines(result, "") : "");
 }
 
 }  // namespace eddy

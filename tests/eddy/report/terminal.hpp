@@ -21,7 +21,7 @@ std::string labeled_line(const std::string& label,
                          const First& first, const Rest&... rest) {
   return labeled_line(label, fmt::format(format, first, rest...));
 }
-std::string note_lines(const Strings& notes);
+std::string note_lines(const Notes& notes);
 
 /// Returns the verdict, its explanations, the notes and, if the trial passed, its metrics.
 std::string format_trial(const Trial& trial);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
 
 namespace eddy {
 namespace {
@@ -18,7 +19,9 @@ CheckResult check_availability(const Trial& trial) {
   const std::optional<double> minimum = trial.test.options.availability;
   CheckResult result;
   const auto begun = static_cast<double>(trial.traffic.operation_count);
-  const auto succeeded = std::ranges::count(trial.history, OpType::ok, &Op::type);
+  const auto succeeded = std::ranges::count_if(trial.history, [](const Op& op) {
+    return op.type == OpType::ok && op.phase <= Phase::final;
+  });
   const double fraction = begun == 0 ? 1 : static_cast<double>(succeeded) / begun;
   result.metrics["ok-fraction"] = fraction;
   // Maelstrom compares a 32-bit float, so 9 of 10 is less than 0.9.
@@ -48,8 +51,7 @@ bool faults_explain(const Trial& trial, const HistoryResult& results) {
   std::vector<FaultSpan> faults = effective_faults(trial);
   if (trial.was_explored) faults = {{nullptr, 0, trial.main_phase_duration.count()}};
   for (const auto& [invocation, op] : completed_operations(trial.history)) {
-    if (results.stats.at(op.f).is_served) continue;
-    if (op.is_missing_key() || op.has_error("precondition-failed")) continue;
+    if (op.phase > Phase::final || results.stats.at(op.f).is_served || op.was_answered()) continue;
     const std::int64_t since_ns = invocation.time_ns - recovery_time.count(), until_ns = op.time_ns;
     const auto overlaps = [&](const FaultSpan& span) { return span.overlaps(since_ns, until_ns); };
     if (std::ranges::none_of(faults, overlaps)) return false;
@@ -61,24 +63,20 @@ bool faults_explain(const Trial& trial, const HistoryResult& results) {
 ChecksByName check_nodes_and_messages(const Trial& trial) {
   const TestOptions& options = trial.test.options;
   ChecksByName checks = {{availability_check, check_availability(trial)}};
-  CheckResult& late_replies = checks[late_replies_check];
   for (const auto& [node, time, reason] : trial.violations.silenced)
-    late_replies.add_strict_only(finding_kind::silenced, about_node(node, reason));
+    checks["late-replies"].add_strict_only(finding_kind::silenced, about_node(node, reason));
   CheckResult& spoofed_senders = checks["spoofed-senders"];
   for (const auto& [node, first] : trial.violations.spoofed_senders) {
     const std::string text = "sent a message with a spoofed `src`: " + abbreviate(dump_json(first));
     spoofed_senders.add_strict_only("spoofed-senders", about_node(node, text));
   }
-  const auto expect = [&](const char* name, std::optional<bool> holds, const char* otherwise) {
-    if (holds.has_value()) checks[name] = {};
-    if (!holds.value_or(true)) checks[name].add(name, otherwise);
-  };
-  expect("quiescence", trial.quiescent,
-         "nodes and services still sent messages 60 s after the last operation, although the "
-         "program declares `becomes_quiescent`. Probes for a crashed node must back off to a few "
-         "per second.");
-  expect("convergence", trial.converged,
-         "120 s after the last operation, nodes returned different values or did not reply.");
+  if (trial.convergence) checks["convergence"] = *trial.convergence;
+  if (!trial.quiescent.value_or(true))
+    checks["quiescence"].add(
+        "quiescence",
+        "nodes and services still sent messages 60 s after the last operation, although the "
+        "program declares `becomes_quiescent`. Probes for a crashed node must back off to a few "
+        "per second.");
   // Only for partitions does the history record which links worked. Under targeted ones, a node may
   // legitimately wait for them to heal.
   const bool has_deadlines =
@@ -86,34 +84,38 @@ ChecksByName check_nodes_and_messages(const Trial& trial) {
       (options.faults == FaultKinds{FaultKind::partition} && !options.targeted);
   const auto& check_propagation = trial.test.spec->checker.check_propagation;
   if (options.strict && has_deadlines && check_propagation)
-    checks["propagation"] =
-        check_propagation(trial.history, {trial.test.nodes, glomers::from_ms(options.latency_ms)});
+    checks["propagation"] = check_propagation(
+        without_probes(trial.history), {trial.test.nodes, glomers::from_ms(options.latency_ms)});
   return checks;
 }
 
-Strings notes_on_trial(const Trial& trial, const HistoryResult& results) {
-  Strings all;
-  if (results.passed()) {  // otherwise these are among the explanations
-    for (const SilencedNode& each : trial.violations.silenced)
-      all.push_back(each.node + ' ' + each.reason);
-    const auto uncorrelated = std::ranges::find_if(trial.history, &Op::had_uncorrelated_reply);
-    if (uncorrelated != trial.history.end()) all.push_back(uncorrelated->error_text());
-  }
-  for (const std::string& note : option_notes(trial.test)) all.push_back(note);
+void add_notes_on_trial(const Trial& trial, HistoryResult& results) {
+  Notes& notes = results.notes;
+  add_notes(option_notes(trial.test), notes);
+  add_notes(trial.node_notes, notes);
   if (results.passed() && !trial.was_explored)
-    note_idle_faults(trial.test, count_effective_faults(trial), all);
-  all.insert(all.end(), trial.node_notes.begin(), trial.node_notes.end());
+    note_idle_faults(trial.test.options.possible_faults(), count_effective_faults(trial), notes);
   for (const auto& [f, stats] : results.stats)
     if (stats.ok == 0 && stats.rejected > 0)
-      all.push_back(fmt::format("no `{}` succeeded: the nodes rejected {} of {}", f, stats.rejected,
-                                stats.count()));
+      notes["rejected " + f] = fmt::format("no `{}` succeeded: the nodes rejected {} of {}", f,
+                                           stats.rejected, stats.count());
   if (trial.was_busy())
-    all.push_back(fmt::format("the machine was busy: latencies may be up to {} ms too high",
-                              std::lround(glomers::to_ms(trial.max_timer_delay))));
+    notes["was-busy"] = fmt::format("the machine was busy: latencies may be up to {} ms too high",
+                                    std::lround(glomers::to_ms(trial.max_timer_delay)));
   if (!results.passed() && results.passes_maelstrom && !trial.test.tolerance)
-    all.push_back(fmt::format("Maelstrom would call this test valid: it does not report {}",
-                              join(results.anomalies(), ", ")));
-  return all;
+    notes["maelstrom"] = fmt::format("Maelstrom would call this test valid: it does not report {}",
+                                     join(results.anomalies(), ", "));
+}
+
+/// If the nodes never communicated, says so where the first finding involves several nodes or lacks
+/// data. Any other anomaly may have nothing to do with it.
+void explain_no_traffic(const Trial& trial, Explanation& first) {
+  const std::set<std::string> nodes(first.sentence.nodes.begin(), first.sentence.nodes.end());
+  const bool lacks_data = first.symptom == Symptom::low_sum ||
+                          first.symptom == Symptom::skipped_message || first.kind == "stale-read";
+  if (trial.traffic.server_messages == 0 && trial.test.nodes.size() > 1 &&
+      trial.test.spec->checker.stores_data() && (nodes.size() > 1 || lacks_data))
+    first.sentence.text += " The nodes sent nothing to each other or to services.";
 }
 
 }  // namespace
@@ -126,26 +128,29 @@ FaultCounts count_effective_faults(const Trial& trial) {
   return counts;
 }
 
-void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& notes) {
-  FaultKinds idle = test.options.possible_faults();
+void add_notes(const Strings& texts, Notes& notes) {
+  constexpr std::size_t topic_size = 40;  // details such as a message come later
+  for (const std::string& text : texts)
+    notes.emplace(without_numbers(text).substr(0, topic_size), text);
+}
+
+void note_idle_faults(const FaultKinds& faults, const FaultCounts& effective, Notes& notes) {
+  FaultKinds idle = faults;
   for (const auto& [fault, count] : effective) std::erase(idle, fault);
-  if (idle.empty()) return;
-  notes.push_back(fmt::format("--nemesis {} did nothing: no node or message was affected",
-                              join(fault_names(idle), ", ")));
+  notes["idle-faults"] = fmt::format("--nemesis {} did nothing: no node or message was affected",
+                                     join(fault_names(idle), ", "));
+  if (idle.empty()) notes.erase("idle-faults");
 }
 
 TrialResult check_trial(const Trial& trial) {
   const Test& test = trial.test;
-  const TrialFacts facts = {
-      .recovery_deadline = trial.main_phase_duration + 5s,
-      .excuses_crashed_nodes = test.tolerance == glomers::CrashTolerance::survivors,
-      .checks_crash_tolerance = test.tolerance && trial.phase == Phase::final,
-      .checks = check_nodes_and_messages(trial)};
+  const TrialFacts facts = {test.tolerance, trial.was_explored, check_nodes_and_messages(trial)};
   TrialResult result = {check_history(test.spec->checker, trial.history,
                                       {test.options.consistency_models}, test.options.strict,
                                       facts)};
   result.is_explained_by_faults = !result.passed() && faults_explain(trial, result);
-  result.notes = notes_on_trial(trial, result);
+  if (!result.passed()) explain_no_traffic(trial, result.explanations.front());
+  add_notes_on_trial(trial, result);
   return result;
 }
 
@@ -153,7 +158,7 @@ TrialResult result_of_error(const Test& test, const std::exception& error) {
   TrialResult result;
   result.verdict = Verdict::invalid;
   result.error = error.what();
-  result.notes = option_notes(test);
+  add_notes(option_notes(test), result.notes);
   if (const auto* const failure = dynamic_cast<const NodeFailure*>(&error)) {
     result.node_failure = *failure;
     Finding finding = {.kind = "node failure", .sentence = result.error};
@@ -179,7 +184,8 @@ std::string TrialResult::why() const {
 bool TrialResult::fails_like(const TrialResult& other) const {
   if (anomalies().contains(stats_check) && !other.anomalies().contains(stats_check)) return false;
   if (node_failure && other.node_failure) return node_failure->cause == other.node_failure->cause;
-  return verdict == other.verdict && first_anomaly() == other.first_anomaly();
+  return verdict == other.verdict && first_anomaly() == other.first_anomaly() &&
+         (explanations.empty() || explanations[0].kind == other.explanations.at(0).kind);
 }
 
 std::vector<const Op*> main_invocations(const Trial& trial) {
@@ -194,9 +200,11 @@ double Trial::rate() const {
   return 1000 * invoked / glomers::to_ms(main_phase_duration);
 }
 
-std::set<std::int64_t> Trial::mentioned_ops() const {
+std::set<std::int64_t> Trial::mentioned_ops(std::size_t explanation_count) const {
   std::set<std::int64_t> indices;
-  for (const Explanation& each : result.explanations)
+  for (const Explanation& each :
+       std::span(result.explanations)
+           .first(std::min(explanation_count, result.explanations.size())))
     indices.insert(each.sentence.op_indices.begin(), each.sentence.op_indices.end());
   for (const auto& [invocation, completion] : completed_operations(history))
     if (indices.contains(invocation.index) || indices.contains(completion.index))

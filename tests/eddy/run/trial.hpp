@@ -20,7 +20,6 @@ inline constexpr Time recovery_time = 10s;
 struct TrialResult : HistoryResult {
   enum class Status { passed, inconclusive, failed };
 
-  Strings notes = {};  ///< sentences without a final period
   /// Whether faults account for the operations that never succeeded.
   bool is_explained_by_faults = false;
   std::string error = {};                        ///< why the trial ended early, if it did
@@ -33,7 +32,7 @@ struct TrialResult : HistoryResult {
   Status status() const;
   /// Returns one line: the error, or the first explanation.
   std::string why() const;
-  /// Whether the other trial has the same verdict and the same first anomaly or node failure.
+  /// Whether the other trial has the same verdict, and the same first finding or node failure.
   /// This one may have further anomalies, since one bug often causes several. The exception is
   /// `stats` (no operation of some type succeeded), which merely removing operations can cause.
   bool fails_like(const TrialResult& other) const;
@@ -50,7 +49,7 @@ struct Trial {
   std::optional<bool> quiescent;
   /// Whether all nodes had the same state in the end. Set only in virtual time, for kafka and
   /// transactions.
-  std::optional<bool> converged;
+  std::optional<CheckResult> convergence;
   Phase phase = Phase::main;  ///< the last one that began
 
   bool nodes_started = false;   ///< all nodes have replied to `init`
@@ -65,8 +64,8 @@ struct Trial {
   double rate() const;
   /// Whether the machine was too busy to measure latencies.
   bool was_busy() const { return max_timer_delay >= 20ms; }
-  /// Returns the indices of the invocations and completions of the operations in the explanations.
-  std::set<std::int64_t> mentioned_ops() const;
+  /// Returns the indices of the invocations and completions that the first explanations mention.
+  std::set<std::int64_t> mentioned_ops(std::size_t explanation_count = SIZE_MAX) const;
 };
 
 std::vector<const Op*> main_invocations(const Trial& trial);
@@ -81,7 +80,11 @@ TrialResult check_trial(const Trial& trial);
 /// Returns the result of a trial that ended with this error, which may be a NodeFailure.
 TrialResult result_of_error(const Test& test, const std::exception& error);
 
-/// Adds a note about those of the test's faults that are not among the `effective` ones, if any.
-void note_idle_faults(const Test& test, const FaultCounts& effective, Strings& notes);
+/// Adds each text as a note on a topic of its own. Texts that differ only in numbers share one.
+void add_notes(const Strings& texts, Notes& notes);
+
+/// Sets the note about those of the test's faults that are not among the `effective` ones, or
+/// removes it if there are none.
+void note_idle_faults(const FaultKinds& faults, const FaultCounts& effective, Notes& notes);
 
 }  // namespace eddy

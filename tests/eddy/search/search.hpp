@@ -26,7 +26,7 @@ inline bool is_conclusive(SearchKind kind, std::uint64_t passed, std::uint64_t i
 struct SearchResult {
   Verdict verdict = Verdict::valid;  ///< of the trials that have run
   bool interrupted = false;
-  Strings notes;  ///< about the options and the nodes
+  Notes notes;  ///< of the trials that passed, and about the search itself
 };
 
 /// Receives a line that describes a search's progress.

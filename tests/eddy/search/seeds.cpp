@@ -14,7 +14,7 @@ namespace eddy {
 
 // The pool's processes send their results as JSON.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedSearchResult, notes, passed, inconclusive, failed,
-                                   failed_when_traced, load_s, operation_count, faults, strict_only)
+                                   failed_when_traced, load_s, operation_count, faults)
 
 namespace {
 
@@ -39,12 +39,10 @@ SeedSearchResult run_seed(const Test& test, const OnProgress& on_progress) {
   const TrialResult::Status status = trial.result.status();
   if (status == TrialResult::Status::passed) {
     seed.passed = 1;
-    seed.notes = trial.node_notes;
     seed.load_s = glomers::to_ms(trial.main_phase_duration) / 1000;
     seed.operation_count = trial.traffic.operation_count;
     seed.faults = count_effective_faults(trial);
-    for (const auto& [kind, note] : trial.result.strict_only_notes())
-      seed.strict_only[kind] = prefix + note;
+    for (const auto& [topic, note] : trial.result.notes) seed.notes[topic] = prefix + note;
   } else if (status == TrialResult::Status::inconclusive) {
     seed.inconclusive = {test.options.seed};
   } else {
@@ -68,8 +66,7 @@ void add_seed(SeedSearchResult seed, SeedSearchResult& total) {
   total.inconclusive.merge(seed.inconclusive);
   total.failed.merge(seed.failed);
   total.failed_when_traced.merge(seed.failed_when_traced);
-  total.strict_only.merge(seed.strict_only);
-  if (total.notes.empty()) total.notes = seed.notes;
+  total.notes.merge(seed.notes);
   total.load_s += seed.load_s;
   total.operation_count += seed.operation_count;
   for (const auto& [fault, count] : seed.faults) total.faults[fault] += count;
@@ -78,9 +75,9 @@ void add_seed(SeedSearchResult seed, SeedSearchResult& total) {
 /// Sets the verdict and completes the notes.
 void conclude(const SeedTests& tests, SeedSearchResult& results) {
   const bool is_sweep = tests.kind == SearchKind::sweep;
-  for (const std::string& note : option_notes(tests.base)) results.notes.push_back(note);
-  for (const auto& [kind, note] : results.strict_only) results.notes.push_back(note);
-  if (is_sweep && results.passed > 0) note_idle_faults(tests.base, results.faults, results.notes);
+  const bool notes_faults = is_sweep && results.passed > 0;
+  note_idle_faults(notes_faults ? tests.base.options.possible_faults() : FaultKinds(),
+                   results.faults, results.notes);
 
   const bool is_enough = is_conclusive(tests.kind, results.passed, results.inconclusive.size());
   if (is_sweep && !is_enough && results.failed.empty() && !results.interrupted) {
@@ -118,14 +115,14 @@ FaultKinds draw_fuzz_faults(const FaultKinds& allowed, Random& random) {
 SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
                               const OnProgress& on_progress) {
   SeedSearchResult results;
+  add_notes(option_notes(tests.base), results.notes);
   bool also_traces = tests.kind == SearchKind::fuzz && tests.base.hosting == Hosting::lockstep;
-  Strings notes;
   if (const std::string why = also_traces ? why_not_traced(tests.base.program) : ""; !why.empty()) {
     also_traces = false;
-    notes = {
+    results.notes["not-traced"] =
         "no test was traced, so bugs that involve sleeps, threads or the system's clock go "
         "unnoticed: " +
-        why};
+        why;
   }
 
   const auto started = std::chrono::steady_clock::now();
@@ -163,7 +160,6 @@ SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
     results.interrupted = true;
   } catch (const OutOfTime&) {
   }
-  results.notes.insert(results.notes.end(), notes.begin(), notes.end());
   conclude(tests, results);
   return results;
 }

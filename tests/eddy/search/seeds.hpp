@@ -45,9 +45,6 @@ struct SeedSearchResult : SearchResult {
   double load_s = 0;  ///< in virtual time
   std::uint64_t operation_count = 0;
   FaultCounts faults;
-
-  /// For each kind of anomaly that only --strict reports, a note about one passing seed.
-  std::map<std::string, std::string> strict_only;
 };
 
 /// Runs the tests of consecutive seeds in parallel, in virtual time. If a sweep has too many

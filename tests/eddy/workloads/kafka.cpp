@@ -3,6 +3,7 @@
 #include <limits>
 #include <memory>
 #include <set>
+#include <utility>
 
 #include "tests/eddy/check/kafka/kafka_history.hpp"
 #include "tests/eddy/workloads/key_pool.hpp"
@@ -41,6 +42,20 @@ Invocation send_invocation(const std::string& key, const Json& message) {
   return {"send", Json::array({Json::array({"send", key, message})})};
 }
 
+Json send_body(const Json& key, const Json& message) {
+  return {{"type", "send"}, {"key", key_name(key)}, {"msg", message}};
+}
+
+ClientRequest poll_request(const Offsets& offsets) {
+  return {{{"type", "poll"}, {"offsets", offsets}}, {"msgs", records_by_key}};
+}
+
+ClientRequest list_request(const Json& keys) {
+  return {{{"type", "list_committed_offsets"}, {"keys", keys}},
+          {"offsets", offsets_by_key},
+          OnError::always_fail};
+}
+
 Invocation poll_invocation() {
   return {"poll", Json::array({Json::array({"poll"})})};
 }
@@ -68,8 +83,7 @@ class KafkaClient {
   void send(const Invocation& invocation, ClientPort& port, OnDone done) {
     const Json& key = invocation.value.at(0).at(1);
     const Json& message = invocation.value.at(0).at(2);
-    Json body = {{"type", "send"}, {"key", key}, {"msg", message}};
-    ClientRequest request = {std::move(body), {"offset", json_type::integer}};
+    ClientRequest request = {send_body(key, message), {"offset", json_type::integer}};
     send_request(port, invocation, std::move(request), done, [=](const Json& reply) {
       const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
       done({OpType::ok, Json::array({sent})});
@@ -88,12 +102,12 @@ class KafkaClient {
         if (!messages[key].empty()) commits[key] = offset;
       }
       if (commits.empty()) return done(polled);
+      polled.extra["commits"] = commits;
       const auto fail = [done](Completion failed) { done(blame_commit(std::move(failed))); };
       send_request(port, invocation, {.body = {{"type", "commit_offsets"}, {"offsets", commits}}},
                    fail, [done, polled](const Json&) { done(polled); });
     };
-    Json body = {{"type", "poll"}, {"offsets", next_offsets_}};
-    send_request(port, invocation, {std::move(body), {"msgs", records_by_key}}, done, on_reply);
+    send_request(port, invocation, poll_request(next_offsets_), done, on_reply);
   }
 
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
@@ -109,11 +123,10 @@ class KafkaClient {
       next_offsets_.clear();
       return finish(nullptr);
     }
-    Json body = {{"type", "list_committed_offsets"}, {"keys", invocation.value}};
-    ClientRequest request = {std::move(body), {"offsets", offsets_by_key}, OnError::always_fail};
-    send_request(port, invocation, std::move(request), done, [finish](const Json& reply) {
-      finish({{"committed", reply["offsets"]}});
-    });
+    send_request(port, invocation, list_request(invocation.value), done,
+                 [finish](const Json& reply) {
+                   finish({{"committed", reply["offsets"]}});
+                 });
   }
 
   Offsets next_offsets_;  ///< where the next poll begins, for each assigned key
@@ -134,6 +147,7 @@ class KafkaGenerator {
  public:
   explicit KafkaGenerator(const WorkloadOptions& options)
       : worker_count_(options.worker_count),
+        retries_(options.retries_final_reads),
         p_assign_(options.strict ? 1.0 / 6 : 1.0 / 64),
         pool_(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key) {}
 
@@ -148,13 +162,16 @@ class KafkaGenerator {
   }
 
   void observe(const Op& op) {
+    const auto consumer = consumers_.find(static_cast<int>(op.process % worker_count_));
+    // After an unknown outcome a new client takes over, which has no keys assigned.
+    if (retries_ && op.type == OpType::info && consumer != consumers_.end())
+      consumer->second.is_assigned = false;
     if (op.type != OpType::ok) return;
     if (op.f == "send") {
       const Json& send = op.value[0];  // ["send", key, [offset, message]]
       update_max(highest_, send[1], send[2][0]);
       update_max(unpolled_, send[1], send[2][0]);
     } else if (op.f == "poll") {
-      const auto consumer = consumers_.find(static_cast<int>(op.process % worker_count_));
       for (const auto& [key, offset] : highest_offsets(op.value[0][1])) {
         update_max(highest_, key, offset);
         remove_reached(unpolled_, key, offset);
@@ -170,7 +187,7 @@ class KafkaGenerator {
     if (consumer.unread.empty()) return std::nullopt;
     const int step = consumer.steps++;
     if (step == 0) return FinalStep{{"crash"}};
-    if (step == 1)
+    if (!std::exchange(consumer.is_assigned, true))
       return FinalStep{{.f = "assign",
                         .value = keys_of(consumer.unread),
                         .extra = {{"seek-to-beginning", true}}}};
@@ -182,6 +199,7 @@ class KafkaGenerator {
   struct Consumer {
     Offsets unread;  ///< the offsets that it has not reached yet
     int steps = 0;
+    bool is_assigned = false;
   };
 
   /// One assign in three also takes all keys with messages that no poll has returned yet.
@@ -194,6 +212,7 @@ class KafkaGenerator {
   }
 
   int worker_count_;
+  bool retries_;
   /// A client polls and commits only its assigned keys, and Maelstrom rarely assigns any, so most
   /// polls of a short test would be empty.
   double p_assign_;
@@ -205,12 +224,11 @@ class KafkaGenerator {
 };
 
 /// A poll of every log from its beginning, and the committed offsets.
-std::vector<Json> read_all_logs(const History& history) {
+std::vector<ClientRequest> read_all_logs(const History& history) {
   Offsets offsets;
   for (const Op& op : history)
     if (op.f == "send") offsets[op.value.at(0).at(1)] = 0;
-  return {{{"type", "poll"}, {"offsets", offsets}},
-          {{"type", "list_committed_offsets"}, {"keys", keys_of(offsets)}}};
+  return {poll_request(offsets), list_request(keys_of(offsets))};
 }
 
 Workload make_kafka(const WorkloadOptions& options) {
@@ -221,7 +239,8 @@ Workload make_kafka(const WorkloadOptions& options) {
           .observe = std::bind_front(&KafkaGenerator::observe, generator),
           .next_final = std::bind_front(&KafkaGenerator::next_final, generator),
           .final_time_limit = 10s,
-          .convergence_requests = read_all_logs};
+          .convergence_requests = read_all_logs,
+          .write_request = send_body};
 }
 
 /// A client can poll only after an assign.

@@ -14,6 +14,10 @@ Invocation kv_operation(const char* f, const Json& key, const Json& value = null
   return {f, Json::array({key, value})};
 }
 
+Json kv_write_request(const Json& key, const Json& value) {
+  return {{"type", "write"}, {"key", key}, {"value", value}};
+}
+
 void lin_kv_client(const Invocation& invocation, ClientPort& port, OnDone done) {
   const Json& key = invocation.value.at(0);
   const Json& value = invocation.value.at(1);
@@ -23,7 +27,7 @@ void lin_kv_client(const Invocation& invocation, ClientPort& port, OnDone done) 
       done({OpType::ok, Json::array({key, reply["value"]})});
     });
   }
-  Json body = {{"type", "write"}, {"key", key}, {"value", value}};
+  Json body = kv_write_request(key, value);
   if (invocation.f == "cas")
     body = {{"type", "cas"}, {"key", key}, {"from", value.at(0)}, {"to", value.at(1)}};
   send_request(port, invocation, {.body = std::move(body)}, done);
@@ -178,7 +182,8 @@ Workload lin_kv_with(const std::shared_ptr<Generator>& generator, const Workload
           .reusable_clients = true,
           .reply_timeout = std::max<Time>(1s, 10 * options.latency),
           .observe = std::bind_front(&Generator::observe, generator),
-          .final_reads = reads_of_written_keys};
+          .final_reads = reads_of_written_keys,
+          .write_request = kv_write_request};
 }
 
 Workload make_lin_kv(const WorkloadOptions& options) {

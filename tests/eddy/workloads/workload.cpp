@@ -109,6 +109,11 @@ Client add_client(const char* field, const FieldType& value) {
                            {{{"type", "add"}}, {}, OnError::always_info}, field);
 }
 
+/// Returns Workload::write_request for a workload without keys.
+auto write_request(const char* type, const char* field) {
+  return [=](const Json&, std::int64_t value) { return Json{{"type", type}, {field, value}}; };
+}
+
 /// Generates as many reads as writes of the values 0, 1, 2, ...
 auto mixed_generator(const char* write) {
   return [write, value = std::int64_t{0}](int, Random& random) mutable {
@@ -123,14 +128,16 @@ Workload make_broadcast(const WorkloadOptions& options) {
   return {.next = mixed_generator("broadcast"),
           .client = read_write_client(read, {.body = {{"type", "broadcast"}}}, "message"),
           .setup = {{.body = {{"type", "topology"}, {"topology", topology}}}},
-          .next_final = each_worker({{.f = "read", .final = true}})};
+          .next_final = each_worker({{.f = "read", .final = true}}),
+          .write_request = write_request("broadcast", "message")};
 }
 
 /// Maelstrom does not mark its last reads as final.
 Workload make_g_set(const WorkloadOptions&) {
   return {.next = mixed_generator("add"),
           .client = add_client("element", json_type::list),
-          .next_final = each_worker({{"read"}})};
+          .next_final = each_worker({{"read"}}),
+          .write_request = write_request("add", "element")};
 }
 
 Invocation next_pn_counter(int /*worker*/, Random& random) {
@@ -166,7 +173,8 @@ void use_large_deltas(Workload& workload) {
 Workload make_counter(Invocation (*next)(int, Random&), const WorkloadOptions& options) {
   Workload workload = {.next = next,
                        .client = add_client("delta", json_type::integer),
-                       .next_final = each_worker({{.f = "read", .final = true}})};
+                       .next_final = each_worker({{.f = "read", .final = true}}),
+                       .write_request = write_request("add", "delta")};
   // If a crash may lose acknowledged adds, too many of them become uncertain afterwards.
   if (options.strict && !options.crashes_may_lose_writes) use_large_deltas(workload);
   return workload;

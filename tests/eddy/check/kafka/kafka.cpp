@@ -185,7 +185,8 @@ Sentence unsent_message(const KafkaOperation& op, const KafkaRecord& polled) {
 }
 
 /// Reports why Maelstrom's checker would throw, if it would.
-void report_if_uncheckable(const KafkaHistory& history, CheckResult& result) {
+void report_if_uncheckable(const KafkaHistory& history, const CheckOptions& options,
+                           CheckResult& result) {
   for (const KafkaLog& log : history.logs)
     if (!log.slots.empty() && log.slots.rbegin()->first > 100'000'000)
       return result.set_unknown(
@@ -204,13 +205,16 @@ void report_if_uncheckable(const KafkaHistory& history, CheckResult& result) {
         never_polled = log;
   if (never_polled) {
     const Sentence start("polls returned only empty lists for {}", never_polled->name());
+    const Sentence habit =
+        start + ", which Maelstrom cannot check. Leave keys without messages out of the reply.";
     if (has_acknowledged(*never_polled))
       result.set_unknown(
           "never-polled",
           start + ", although messages to it had been acknowledged. Maelstrom's checker gives up.");
+    else if (options.allows_empty_logs)
+      return result.add_harmless("empty-log", habit);
     else
-      result.set_unknown("empty-log", start + ". Leave keys without messages out of the reply.",
-                         Symptom::too_little_data);
+      result.set_unknown("empty-log", habit, Symptom::too_little_data);
     result.metrics["error"] = "index-out-of-bounds";
     return;
   }
@@ -222,17 +226,17 @@ void report_if_uncheckable(const KafkaHistory& history, CheckResult& result) {
 
 // Errors that only --strict reports. --------------------------------------------------------------
 
-/// null-list: a poll returned null instead of a list. never-sent: it returned a message that no
-/// client sent. negative-offset: it returned a message with an offset below 0. mismatched-reply: it
-/// returned keys that were not requested.
+/// never-sent: a poll returned a message that no client sent. negative-offset: it returned a
+/// message with an offset below 0. Null for a list, and keys that were not requested, are only
+/// noted.
 void find_invalid_polls(const KafkaOperation& op, CheckResult& result) {
   if (const Json* keys = find_ptr(op.completion->extra, "unrequested"); keys && !keys->empty())
-    result.add_strict_only(
-        finding_kind::mismatched_reply,
+    result.add_harmless(
+        "unrequested-keys",
         Sentence("{} received the keys {}, which it had not requested.", op.client(), *keys));
   for (const KafkaLog* log : op.null_polls)
-    result.add_strict_only("null-list", Sentence("{} polled null instead of a list for {}.",
-                                                 op.client(), log->name()));
+    result.add_harmless("null-list", Sentence("{} polled null instead of a list for {}.",
+                                              op.client(), log->name()));
   for (const auto& [message, offset] : op.polls) {
     if (!message->sender)
       result.add_strict_only("never-sent", unsent_message(op, {message, offset}));
@@ -272,35 +276,50 @@ void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
 
 /// never-committed: a node returned a higher committed offset than clients had committed.
 /// forgotten-commit: it returned none, although the process had committed one. A lower one is fine,
-/// as other clients may have committed it since.
+/// as other clients may have committed it since. Many nodes return 0 or -1 to mean none.
 void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
-  Offsets highest;        // among all invoked polls
+  std::map<std::string, std::set<std::int64_t>> commits;  // of all invoked polls, by key
   bool all_known = true;  // false after a poll whose outcome is unknown
-  std::map<std::int64_t, std::set<const KafkaLog*>> committed;  // by process
+  // By process and log: the last poll that committed, and its offset.
+  std::map<std::int64_t, std::map<const KafkaLog*, std::pair<const Op*, std::int64_t>>> committed;
   for (const auto& [op, is_end] : history.events) {
     if (!is_end) {
+      Offsets highest;
       for (const auto& [message, offset] : op->polls)
         update_max(highest, message->log->key, offset.value_or(0));
+      for (const auto& [key, offset] : highest) commits[key].insert(offset);
       all_known &= op->ok() || op->completion->f != "poll";
       continue;
     }
     if (!op->ok()) continue;
-    std::set<const KafkaLog*>& own = committed[op->completion->process];
-    for (const KafkaRecord& polled : op->polls) own.insert(polled.message->log);
-    const Json* const returned = find_ptr(op->completion->extra, "committed");
-    if (!returned || !returned->is_object()) continue;
-    for (const auto& [key, offset] : returned->items())
-      if (all_known && (!highest.contains(key) || offset > highest[key]))
-        result.add_strict_only(
-            "never-committed",
-            Sentence("{} got {} as the committed offset of {}, although nobody had committed it.",
-                     op->client(), offset, mention_log(key)));
+    auto& own = committed[op->completion->process];
+    for (const auto& [message, offset] : op->polls)
+      own[message->log] = {op->completion, offset.value_or(0)};
+    const Json* const extra = find_ptr(op->completion->extra, "committed");
+    if (!extra || !extra->is_object()) continue;
+    Json returned = *extra;
+    for (const auto& [key, offset] : extra->items()) {
+      const std::set<std::int64_t>& known = commits[key];
+      if (!all_known || !is_int64(offset) || known.contains(offset)) continue;
+      const Sentence sentence(
+          "`list_committed_offsets` gave {} offset {} for {}, although nobody had committed it.",
+          op->client(), offset, mention_log(key));
+      if (offset <= 0) {
+        result.add_harmless("offset-without-commit", sentence);
+        returned.erase(key);
+      } else if (known.empty() || offset > *known.rbegin()) {
+        result.add_strict_only("never-committed", sentence);
+      }
+    }
     for (const KafkaLog* log : op->assigned)
-      if (own.contains(log) && !returned->contains(log->key))
+      if (own.contains(log) && !returned.contains(log->key))
         result.add_strict_only(
             "forgotten-commit",
-            Sentence("{} received no committed offset for {}, although it had committed one.",
-                     op->client(), log->name()));
+            Sentence("`list_committed_offsets` gave {} {} for {}, although its {} had committed "
+                     "offset {}.",
+                     op->client(),
+                     extra->contains(log->key) ? short_json(extra->at(log->key)) : "no offset",
+                     log->name(), mention(*own[log].first, "`commit_offsets`"), own[log].second));
   }
 }
 
@@ -348,7 +367,7 @@ void find_operation_cycles(const KafkaHistory& history, CheckResult& result) {
   }
 }
 
-CheckResult check_kafka(const History& history, const CheckOptions&) {
+CheckResult check_kafka(const History& history, const CheckOptions& options) {
   const KafkaHistory kafka = read_kafka_history(history);
   CheckResult result;
   for (const KafkaLog& log : kafka.logs) {
@@ -365,7 +384,7 @@ CheckResult check_kafka(const History& history, const CheckOptions&) {
   find_operation_cycles(kafka, result);
   find_late_inserts(kafka, result);
   find_wrong_commits(kafka, result);
-  report_if_uncheckable(kafka, result);
+  report_if_uncheckable(kafka, options, result);
   if (std::ranges::count(history, nemesis_process, &Op::process) == std::ssize(history))
     result.set_unknown("null-pointer", "the history has no client operations.");
   if (result.verdict() == Verdict::unknown) return result;

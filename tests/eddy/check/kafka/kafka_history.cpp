@@ -31,6 +31,8 @@ class KafkaReader {
         for (const Json& key : value) op.assigned.push_back(&log(key_name(key)));
       if (op.is_access())
         for (const Json& step : value) read_step(step, op);
+    } catch (const UncheckableHistory&) {
+      throw;
     } catch (const std::exception& error) {
       throw OpError(completion,
                     fmt::format("{} (see history-format.md): {}", error.what(), short_json(value)));
@@ -55,6 +57,11 @@ class KafkaReader {
       return;
     }
     if (step.at(0) != "poll") throw std::invalid_argument("a step must be a send or a poll");
+    if (step.size() < 2 && op.ok())
+      throw UncheckableHistory("incomplete-history",
+                               "the history is incomplete: a poll by " + op.client() +
+                                   " succeeded, but has no result. Maelstrom 0.2.3 writes its "
+                                   "final polls to history.edn that way");
     if (step.size() < 2) return;
     for (const auto& [key, messages] : step[1].items()) {
       KafkaLog& log = this->log(key);

@@ -118,7 +118,12 @@ TEST_CASE("what Maelstrom's checker for kafka overlooks is strict-only") {
   // The last operation is an assign, whose reply has the committed offsets.
   const std::string polled = sent + "1 poll" + whole_log;
   CHECK(overlooked(polled + "; 1 assign", {{"k", 2}}) == Kinds{});
-  CHECK(overlooked(polled + "; 1 assign", {{"k", 0}}) == Kinds{});  // another client's, perhaps
+  CHECK(overlooked(polled + "; 2 poll 0 1; 1 assign", {{"k", 0}}) == Kinds{});  // another client's
+  // 0 and -1 may stand for no commit, which is harmless unless there was one.
+  for (const int none : {0, -1}) {
+    CHECK(overlooked(sent + "1 assign", {{"k", none}}) == Kinds{});
+    CHECK(overlooked(polled + "; 1 assign", {{"k", none}}) == Kinds{"forgotten-commit"});
+  }
   CHECK(overlooked(polled + "; 3 assign", {{"k", 3}}) == Kinds{"never-committed"});
   CHECK(overlooked(polled + "; 3 assign", Json::object()) == Kinds{});
   CHECK(overlooked(polled + "; 1 assign", Json::object()) == Kinds{"forgotten-commit"});

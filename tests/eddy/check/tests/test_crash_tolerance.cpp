@@ -1,5 +1,5 @@
 #include "tests/catch.hpp"
-#include "tests/eddy/check/checker.hpp"
+#include "tests/eddy/check/results.hpp"
 #include "tests/eddy/check/tests/test_findings.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"
@@ -113,7 +113,12 @@ TEST_CASE("each survivor must answer final reads, and must know the keys of lin-
   History history = test.history();
   history.back().type = OpType::fail;
   history.back().error = "net-timeout";
-  CHECK(test.judge(history).starts_with("survivor-unavailable: n2 survived"));
+  const auto first_anomaly = [&](glomers::CrashTolerance tolerance) {
+    return check_history(find_checker("lin-kv"), history, {}, false, TrialFacts{tolerance})
+        .first_anomaly();
+  };
+  CHECK(first_anomaly(glomers::CrashTolerance::survivors) == "no-final-read");
+  CHECK(first_anomaly(glomers::CrashTolerance::none) == "");
   history.back().error = {"key-does-not-exist", "no such key"};
   CHECK(contains(test.judge(history), "did not find key 1"));
   CHECK(test.judge(history_of_survivors(history)) == "");

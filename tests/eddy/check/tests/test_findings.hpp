@@ -16,7 +16,7 @@ inline std::string first_finding(const CheckResult& result) {
 inline std::vector<std::string> strict_only_kinds(const CheckResult& result) {
   std::vector<std::string> kinds;
   for (const auto& [kind, findings] : result.findings)
-    if (findings[0].strict_only) kinds.push_back(kind);
+    if (findings[0].strict_only && findings[0].verdict != Verdict::valid) kinds.push_back(kind);
   return kinds;
 }
 

@@ -91,8 +91,7 @@ void find_unwritten_reads(const TxnHistory& history, CheckResult& result) {
       if (by.empty()) {
         result.add_strict_only("garbage-read",
                                Sentence("{}, which no transaction is known to have written.",
-                                        history.read_text(txn, version)),
-                               Symptom::unwritten_value);
+                                        history.read_text(txn, version)));
       } else if (by.size() == 1 && by.contains(&txn) && !written.contains(version)) {
         result.add_strict_only(
             "future-read", history.read_text(txn, version) + ", which it wrote itself only later.");

@@ -26,6 +26,11 @@ std::string error_of(const TestOptions& options) {
   return "";
 }
 
+void parse_options(const Strings& words, TestOptions& options) {
+  Strings operands;
+  parse_flags(words, test_flags(options), operands);
+}
+
 }  // namespace
 
 TEST_CASE("invalid options are refused with the reason") {
@@ -79,21 +84,22 @@ TEST_CASE("the numbers of operations are written as ranges") {
 
 TEST_CASE("the values of a repeated list are concatenated") {
   TestOptions options;
-  parse_flags({"--nemesis=kill", "--nemesis=loss,pause"}, test_flags(options));
+  parse_options({"--nemesis=kill", "--nemesis=loss,pause"}, options);
   CHECK(options.faults == FaultKinds{FaultKind::kill, FaultKind::loss, FaultKind::pause});
 }
 
 TEST_CASE("a flag is true or false") {
   TestOptions options;
-  parse_flags({"--strict", "--simulate=false"}, test_flags(options));
+  parse_options({"--strict", "--simulate=false"}, options);
   CHECK((options.strict && !options.simulate));
-  CHECK_THROWS_AS(parse_flags({"--strict=no"}, test_flags(options)), UsageError);
+  CHECK_THROWS_AS(parse_options({"--strict=no"}, options), UsageError);
 }
 
 TEST_CASE("the words of a flag name the values of its enum") {
   TestOptions options;
-  parse_flags({"--latency-dist=uniform", "--delivery=ideal", "--crash-tolerance=survivors"},
-              test_flags(options));
+  parse_options(
+      {"--latency-dist=uniform", "--delivery=ideal", "--crash-tolerance=survivors", "--latency=1"},
+      options);
   CHECK(options.latency_distribution == Latency::Distribution::uniform);
   CHECK(options.delivery == Network::Delivery::ideal);
   CHECK(options.crash_tolerance == glomers::CrashTolerance::survivors);

@@ -68,11 +68,6 @@ TEST_CASE("a test without a verdict has a row in a table") {
   CHECK(part_with({{"valid", false}, {"error", "n0 exited"}}).status == PartStatus::error);
 }
 
-TEST_CASE("a part that Maelstrom ran gets Maelstrom's verdict") {
-  CHECK(part_with({{"valid", true}, {"maelstrom", {{"valid", false}}}}).status ==
-        PartStatus::invalid);
-}
-
 TEST_CASE("a suite holds metrics against their limits, and its page links to the reports") {
   SuiteRunner eddy;
   eddy.write("table",

@@ -30,12 +30,12 @@ const WORKLOADS = {
 };
 
 /** Builds the model from the result of loadData(). */
-export function buildTrial({results, history, faults, messageLines}) {
+export function buildTrial({results, history, faults, logs, messageLines}) {
   const options = results.options ?? {}, nodeCount = options["node-count"] || 1;
   const name = options.workload ?? "";
   const description = options.custom ? {} : WORKLOADS[name];
   const trial = {
-    results, options, messageLines,
+    results, options, logs, messageLines,
     workload: {name, valueName: "", formats: {}, charts: [], hasLogs: false, ...description},
     nodes: options.nodes ?? Array.from({length: nodeCount}, (_, i) => "n" + i),
     workerCount: options.concurrency || nodeCount,
@@ -54,11 +54,6 @@ export function buildTrial({results, history, faults, messageLines}) {
   for (const op of trial.ops) trial.opsByWorker[op.worker].push(op);
 
   const messages = trial.messages = buildMessageTable(trial, lines);
-  // An operation without recorded messages gets Maelstrom's default client and node.
-  for (const op of trial.ops) {
-    op.client ??= processToClient(trial, op.process);
-    op.node ??= trial.nodes[op.worker % trial.nodes.length];
-  }
 
   trial.start = messages.count > 0 ? messages.t0[0] : 0;
   trial.end = trial.ops.reduce((end, op) => Math.max(end, op.t1), 1000);
@@ -87,18 +82,21 @@ function buildFault(trial, {began_ns, ended_ns, effects, ...fault}) {
 }
 
 /** Pairs invocations with completions. A pending operation lasts until the history ends. */
-function pairOperations({workerCount, workload, laneByName}, history) {
+function pairOperations({nodes, workerCount, workload, laneByName}, history) {
   const ops = [], pending = new Map();  // by process
   for (const event of history) {
     const time = event.time / 1000;
     if (event.process === "nemesis") continue;
     if (event.type === "invoke") {
       const worker = event.process % workerCount;
+      const isProbe = ["convergence", "write"].includes(event.phase);  // its values are raw bodies
       const op = {
         id: ops.length, index: event.index, endIndex: null,
-        f: event.f, format: workload.formats[event.f] ?? "",
+        f: event.f, format: (!isProbe && workload.formats[event.f]) || "",
         process: event.process, worker, lane: laneByName.get("worker " + worker),
-        client: null, node: null,  // set by buildTrial()
+        // Maelstrom's histories name neither, but there a worker never changes its node.
+        client: event.client ?? `process ${event.process}`,
+        node: event.node ?? nodes[worker % nodes.length],
         request: event.value, reply: null, type: "info", error: null, isPending: true,
         t0: time, t1: Math.max(time, history.at(-1).time / 1000),
       };
@@ -115,13 +113,7 @@ function pairOperations({workerCount, workload, laneByName}, history) {
   return ops;
 }
 
-/** Returns the name of the client that a process would open. See Worker::open_client(). */
-function processToClient({workerCount, nodes}, process) {
-  const setupClients = process < workerCount ? 0 : nodes.length;
-  return `c${1 + process + setupClients}`;
-}
-
-/** The inverse of processToClient(). Returns null if the name is not a worker's client. */
+/** Returns the process that opens a client, or null if none does. See Worker::open_client(). */
 function clientToProcess({workerCount, nodes}, name) {
   if (!/^c[1-9]\d*$/.test(name)) return null;
   const number = name.slice(1) - 1;
@@ -202,7 +194,7 @@ function buildMessageTable(trial, lines) {
 
 /**
  * Returns the id of the operation that a client's message belongs to, or -1. Requests are matched
- * by time, and replies by `in_reply_to`. The first request sets the operation's client and node.
+ * by time, and replies by `in_reply_to`.
  */
 function linkToOperation(trial, time, {src, dest, body}, opByRequest) {
   if (trial.lanes[trial.laneByName.get(dest)].kind === "client")
@@ -210,12 +202,6 @@ function linkToOperation(trial, time, {src, dest, body}, opByRequest) {
   const {worker} = trial.lanes[trial.laneByName.get(src)], ops = trial.opsByWorker[worker] ?? [];
   const op = ops[upperBound(ops.length, (i) => ops[i].t0, time + 1) - 1];
   const id = op && time <= op.t1 + 1 ? op.id : -1;
-  // The process number determines neither: some workloads keep a client after a timeout, and a
-  // worker moves to another node when its own has crashed permanently.
-  if (id >= 0 && trial.nodes.includes(dest)) {
-    op.client ??= src;
-    op.node ??= dest;
-  }
   opByRequest.set(`${src} ${body?.msg_id}`, id);
   return id;
 }

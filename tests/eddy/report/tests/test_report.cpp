@@ -143,7 +143,7 @@ TEST_CASE("a report leaves long values out, but not those of findings") {
 
 TEST_CASE("the messages tell why a node lacks a value") {
   using Causes = std::vector<std::string>;
-  const Causes never_sent = {"", "n1 never received value 8: no node sent it."};
+  const Causes never_sent = {"", "n1 lacks value 8, and no message to it contained that value."};
   const Json gossip = {{"type", "gossip"}, {"msg_id", 9}, {"values", {7}}};
   CHECK(causes_of_loss(gossip) == never_sent);
   // n0 has never received 8, so this is another number.
@@ -180,8 +180,10 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
     call("n0", {{"type", "write"}, {"key", "k"}, {"value", 1}}, {{"type", "write_ok"}});
     call("n0", {{"type", "cas"}, {"key", "k"}, {"from", 1}, {"to", 2}}, {{"type", "cas_ok"}});
     call("n1", {{"type", "read"}, {"key", "k"}}, {{"type", "read_ok"}, {"value", value}});
+    // Another client's read, at the same time, gets the newest value.
+    call("n1", {{"type", "read"}, {"key", "k"}}, {{"type", "read_ok"}, {"value", 2}});
     Trial trial;
-    trial.history = Script().read(1, value).history();
+    trial.history = Script().at_ms(0).read(1, value).history();
     trial.history.back().node = "n1";
     trial.result.explanations.push_back(
         {{"final-read", about({1}, {"n1"}, value), Symptom::low_sum}, ""});
@@ -193,7 +195,7 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
   CHECK(cause_if_read(2) == "");
 }
 
-TEST_CASE("the messages tell where a skipped message was") {
+TEST_CASE("a skipped message is explained by its send, not by a message with the same numbers") {
   Trial trial;
   trial.history = Script()
                       .invoke(0, "send", Json::parse(R"([["send","3",7]])"))
@@ -207,13 +209,11 @@ TEST_CASE("the messages tell where a skipped message was") {
       {{"poll-skip", about({2}, {"n1"}, 7, "3"), Symptom::skipped_message}, ""});
   MessageLog log;
   log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-3"}, {"value", 7}}}, 5ms);
-  log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-13"}, {"value", 7}}}, 6ms);
   trial.result = diagnose(trial, log);
   const Explanation& skip = trial.result.explanations[0];
   CHECK(contains(skip.sentence.text,
                  "n0 received message 7 before the poll, and acknowledged it after"));
-  CHECK(contains(skip.sentence.text, "arrived after the poll: n0 -> lin-kv"));
-  CHECK(skip.message == 0U);
+  CHECK_FALSE(contains(skip.sentence.text, "lin-kv"));
 }
 
 TEST_CASE("the failure of a node that died names the last message that it received") {
@@ -268,29 +268,7 @@ TEST_CASE("the timeline of a long trial has the messages around the first violat
   CHECK(contains(timeline.excerpt.back(), "#5000 to #54999"));
 }
 
-TEST_CASE("timeouts that no fault explains are listed first") {
-  const auto first_explanation = [](const Script& script, bool was_explored = false) {
-    const MessageLog log;
-    Trial trial;
-    trial.was_explored = was_explored;
-    trial.result.verdict = Verdict::invalid;
-    trial.result.explanations.push_back({{"lost", about({}, {}, 7), Symptom::missing_value}, ""});
-    trial.history = script.history();
-    for (Op& op : trial.history)
-      if (op.process != nemesis_process) op.node = "n0";
-    trial.history.back().error = "net-timeout";
-    trial.result = diagnose(trial, log);
-    return trial.result.explanations[0].sentence.text;
-  };
-  const Script timeout = Script().at_ms(5).invoke(0, "read").at_ms(5000).info(0);
-  CHECK(first_explanation(timeout) ==
-        "1 of 1 `read` operations timed out while no fault was active; see the log of n0.");
-  CHECK(first_explanation(timeout, /*was_explored=*/true) == "it is");
-  CHECK(first_explanation(Script().fault("kill", {"n0"}).at_ms(5).invoke(0, "read").info(0)) ==
-        "it is");
-}
-
-TEST_CASE("a test of the real Maelstrom is judged and reported") {
+TEST_CASE("a test of the real Maelstrom has its verdict and its figures") {
   const RunDirectory directory;
   directory.add("history.edn", R"(
 {:type :invoke, :f :broadcast, :value 3, :time 1000000, :process 0, :index 0}
@@ -305,12 +283,13 @@ TEST_CASE("a test of the real Maelstrom is judged and reported") {
                 "{:net {:servers {:msgs-per-op 1.5}, :valid? true}, :workload {:valid? :unknown}, "
                 ":valid? false}");
   const Json results = read_results(directory.path);
-  CHECK(results["valid"] == true);
+  CHECK(results["valid"] == false);
+  CHECK(contains(results["why"], "workload: Maelstrom reports"));
+  CHECK_FALSE(results["workload"].contains("stable-latencies"));
   CHECK(results["options"]["workload"] == "broadcast");
   CHECK(results["options"]["node-count"] == 1);
   CHECK(results["options"]["concurrency"] == 2);
   CHECK(results["net"]["servers"]["msgs-per-op"] == 1.5);
-  CHECK(results["maelstrom"]["valid"] == false);
   CHECK(fs::exists(write_report(directory.path)));
 }
 

@@ -75,7 +75,7 @@ TEST_CASE("the notes about a node that ends the test are kept") {
   options.node_arguments = {"-c", "read init; echo '" + reply + " 2'; read request; exit 3"};
   const Trial trial = run_trial(options);
   CHECK(contains(trial.result.error, "exited with status 3"));
-  CHECK(contains(join(trial.result.notes, "\n"), "printed more than one value on a line"));
+  CHECK(contains(Json(trial.result.notes).dump(), "printed more than one value on a line"));
   CHECK(trial.traffic.client_messages > 0);
 }
 

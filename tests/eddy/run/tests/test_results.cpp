@@ -27,6 +27,7 @@ struct Recorded : Trial {
       if (op.process == nemesis_process) continue;
       op.client = "c" + std::to_string(op.process + 1);
       op.node = "n" + std::to_string(op.process);
+      if (Time(op.time_ns) >= 11s && Time(op.time_ns) < 12s) op.phase = Phase::final;
     }
     main_phase_duration = 1s;
     quiescent = true;
@@ -95,7 +96,7 @@ TEST_CASE("the first explanation of a kind counts all of its findings, whatever 
 }
 
 TEST_CASE("the summary of a valid test has the verdict and the metrics") {
-  Recorded test("broadcast", broadcast({}, 100, 1, 7).at_ms(900).read(0, {7}));
+  Recorded test("broadcast", broadcast({}, 100, 1, 7).at_ms(11'000).read(0, {7}));
   test.options.rate = 2;
   const TrialResult results = test.check();
   CHECK(results.passed());
@@ -138,6 +139,21 @@ TEST_CASE("what silenced a node comes before what was lost") {
   CHECK(test.check().passed());
 }
 
+TEST_CASE("timeouts that no fault explains come after the violations") {
+  const auto kinds = [](Script script, bool was_explored = false) {
+    script = broadcast(script, 1000, 1, 7).invoke(2, "read").at_ms(6000).info(2);
+    Recorded test("broadcast", read_nothing(script));
+    test.was_explored = was_explored;
+    test.history[test.history.size() - 3].error = net_timeout;
+    Texts found;
+    for (const Explanation& each : test.check().explanations) found.push_back(each.kind);
+    return found;
+  };
+  CHECK(kinds({}) == Texts{"lost", "unanswered"});
+  CHECK(kinds({}, /*was_explored=*/true) == Texts{"lost"});
+  CHECK(kinds(Script().fault("kill", {"n0"}).fault("start")) == Texts{"lost"});
+}
+
 TEST_CASE("in a strict test, the final read of every node must have every value") {
   for (const auto& [workload, add] : {std::pair("broadcast", "broadcast"), {"g-set", "add"}}) {
     Script script = Script().invoke(1, add, 7).ok(1).at_ms(11'000);
@@ -153,8 +169,9 @@ TEST_CASE("in a strict test, the final read of every node must have every value"
 }
 
 TEST_CASE("a valid test says if a reply matched no request") {
-  Recorded test("broadcast", broadcast({}, 100, 1, 7).read(0, {7}).invoke(2, "read").info(2));
-  test.history.back().error = {"net-timeout", "n2 replied to `read` without `in_reply_to`"};
+  Recorded test("broadcast",
+                broadcast({}, 100, 1, 7).invoke(2, "read").info(2).at_ms(11'000).read(0, {7}));
+  test.history[3].error = {"net-timeout", "n2 replied to `read` without `in_reply_to`"};
   CHECK(format_summary(test.check())
             .starts_with("verdict     valid\nnote        n2 replied to `read` with"));
 }
@@ -181,7 +198,7 @@ TEST_CASE("a poll whose commit was refused comes before messages that nobody pol
   test.history.back().error = {"not-supported", "`commit_offsets` was refused: no"};
   const std::vector<Explanation> found = test.check().explanations;
   CHECK(found[0].kind == "refused-commit");
-  CHECK(found[1].kind == "unseen");
+  CHECK(found[2].kind == "unseen");
 }
 
 TEST_CASE("the rate counts operations that began in the main phase") {
@@ -207,7 +224,7 @@ TEST_CASE("a test is invalid if any part of its results is") {
     CHECK(contains(test.check().explanations[0].sentence.text, "becomes_quiescent"));
   }
   SECTION("nodes that differ in the end") {
-    test.converged = false;
+    test.convergence.emplace().add("convergence", "they differ");
   }
   SECTION("low availability") {
     Script script;
@@ -255,7 +272,7 @@ TEST_CASE("a user's workload may have a request that is always refused") {
   const Script read = Script().read(0, Json::array());
   const TrialResult refused = results(content_checker, read, "precondition-failed");
   CHECK(refused.passed());
-  CHECK(contains(refused.notes.at(0), "no `overdraw` succeeded"));
+  CHECK(contains(refused.notes.at("rejected overdraw"), "no `overdraw` succeeded"));
   CHECK(!results(content_checker, read, "not-supported").passed());
   CHECK(!results(content_checker, read, "temporarily-unavailable").passed());
   CHECK(!results(content_checker, {}, "precondition-failed").passed());
@@ -279,10 +296,9 @@ TEST_CASE("notes say if the machine was too busy to measure latencies") {
   Recorded test("echo");
   test.options.rate = 0;
   test.max_timer_delay = 19ms;
-  CHECK(test.check().notes.empty());
+  CHECK_FALSE(test.check().notes.contains("was-busy"));
   test.max_timer_delay = 180ms;
-  REQUIRE(test.check().notes.size() == 1);
-  CHECK(contains(test.check().notes[0], "180 ms"));
+  CHECK(contains(test.check().notes.at("was-busy"), "180 ms"));
 }
 
 TEST_CASE("a test is inconclusive only if faults explain the operations that failed") {

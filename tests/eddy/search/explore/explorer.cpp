@@ -54,7 +54,7 @@ void run_levels(const ExploredTest& test, const ExploreOptions& options, Explora
         if (result.error.empty()) trial = result.value.get<ExploredTrial>();
         ++found.run;
         found.events += trial.log.events;
-        found.notes.insert(found.notes.end(), trial.notes.begin(), trial.notes.end());
+        found.notes.merge(trial.notes);
         if (trial.status == failed) found.failure = {test, schedule, trial.anomalies};
         level.inconclusive += trial.status == inconclusive;
         found.inconclusive += trial.status == inconclusive;
@@ -79,7 +79,7 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
   try {
     Trial trial;
     run_trial(test, {.driver = make_driver(test, schedule, explored.log, known)}, trial);
-    if (schedule.empty()) explored.notes = trial.node_notes;
+    if (trial.result.passed()) explored.notes = trial.result.notes;
     explored.status = trial.result.status();
     explored.anomalies = join(trial.result.anomalies(), ", ");
     if (explored.status != TrialResult::Status::failed &&
@@ -93,7 +93,7 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
 
 Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
   Exploration found;
-  found.notes = option_notes(test);
+  add_notes(option_notes(test), found.notes);
   try {
     run_levels(test, options, found);
   } catch (const Interrupted&) {

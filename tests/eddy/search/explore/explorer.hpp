@@ -18,7 +18,7 @@ struct ExploredTrial {
   TrialResult::Status status = TrialResult::Status::passed;
   std::string anomalies;  ///< if it failed
   bool is_pruned = false;
-  Strings notes = {};  ///< about its nodes, for the regular schedule only
+  Notes notes = {};  ///< if it passed
 };
 
 /// Runs the schedule. Throws UsageError if the trial has no such choice point or deviation.

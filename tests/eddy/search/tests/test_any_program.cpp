@@ -186,7 +186,7 @@ TEST_CASE("a Go node that busy-waits passes, with a note", "[.slow]") {
   options.availability = 1;
   const TrialResult results = run_trial(options).result;
   CHECK(results.passed());
-  CHECK(results.notes.at(0).starts_with("n0 was preempted"));
+  CHECK(contains(Json(results.notes).dump(), "n0 was preempted"));
 }
 
 TEST_CASE("a sweep that passes says if its seeds may not repeat") {
@@ -222,5 +222,5 @@ for line in sys.stdin:
   options.node_count = 2;
   options.time_limit_s = 1;
   options.strict = true;
-  CHECK(run_trial(options).converged == true);
+  CHECK(run_trial(options).convergence.value().findings.empty());
 }

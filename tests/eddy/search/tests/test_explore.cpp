@@ -126,7 +126,7 @@ TEST_CASE("a history on which the checker gives up fails, as in a sweep") {
   test.options.strict = false;
   const Exploration found = explore(test, {.deviations = 0});
   REQUIRE(found.failure);
-  CHECK(found.failure->anomalies == "not-comparable");
+  CHECK(found.failure->anomalies == "duplicated, not-comparable");
 }
 
 TEST_CASE("an exploration in which most schedules are inconclusive does not pass") {

@@ -89,7 +89,7 @@ TEST_CASE("some bugs are found by strict tests only") {
 }
 
 TEST_CASE("a seed gives the same history on every machine and with every compiler") {
-  constexpr std::uint64_t expected = 0x277371bafb9ea651;
+  constexpr std::uint64_t expected = 0xcd7b2b32a9aa99fd;
   std::uint64_t hash = 0xcbf29ce484222325;  // FNV-1a
   std::set<std::string> histories;
   for (const auto& [workload, node] : {std::pair("broadcast", "/broadcast/naive_broadcast"),
@@ -237,5 +237,5 @@ TEST_CASE("a sweep that passes names the mistakes that --strict would count") {
   const SeedSearchResult result =
       search_seeds({resolve(broken("broadcast", "garbage-read"))}, {.seeds = 2});
   CHECK(result.passed == 2);
-  CHECK(result.strict_only.contains("never-broadcast"));
+  CHECK(result.notes.contains("never-broadcast"));
 }

@@ -1,0 +1,272 @@
+// All commands reach the same verdict, and its first line names the cause. The nodes in
+// testdata/verdicts imitate mistakes and habits of published solutions.
+
+#include "tests/catch.hpp"
+#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/cli/tests/test_command_line_runner.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
+
+using namespace eddy;
+using namespace std::string_literals;
+
+namespace {
+
+const std::string simulate_seed_1 = "test --simulate --seed 1 ";
+const std::string fuzz_seed_1 = "fuzz --jobs 1 --seed 1 ";
+
+std::string bin(const std::string& program) {
+  return " --bin " VERDICT_PROGRAMS "/" + program + ' ';
+}
+
+bool can_run_python_in_virtual_time() {
+  const std::string obstacle = why_not_traced("/bin/sh");
+  if (!obstacle.empty()) WARN("left out: " << obstacle);
+  return obstacle.empty();
+}
+
+class VerdictRunner : public CommandLine {
+ public:
+  /// Runs eddy, and checks its exit status.
+  void expect(int status, const std::string& arguments) {
+    const int actual = run(arguments);
+    INFO(arguments << '\n' << output());
+    CHECK(actual == status);
+  }
+
+  /// Checks that the first line with this label contains the text.
+  void expect_line(const std::string& label, const std::string& text) const {
+    INFO(output());
+    const Strings lines = split(output(), '\n');
+    const auto has_label = [&](const std::string& line) { return line.starts_with(label + "  "); };
+    const auto line = std::ranges::find_if(lines, has_label);
+    CAPTURE(label, text);
+    CHECK((line != lines.end() && contains(*line, text)));
+  }
+
+  void expect_output(const std::string& text) const {
+    INFO(text << " is not in:\n" << output());
+    CHECK(contains(output(), text));
+  }
+};
+
+}  // namespace
+
+TEST_CASE("every command gives a node the same verdict, for the same reason") {
+  struct Node {
+    std::string options;
+    std::string bug;
+    std::string why;  ///< empty if the node is correct
+    int status = 1;   ///< of the commands that run one test
+  };
+  VerdictRunner eddy;
+  for (const auto& [options, bug, why, status] :
+       std::vector<Node>{{"-w echo --node-count 1", "none", "", 0},
+                         {"-w echo --node-count 1", "wrong-echo", "echo"},
+                         {"-w echo --node-count 1", "exit", "exit", 255},
+                         {"-w broadcast --node-count 1", "garbage-read", "never-broadcast"},
+                         {"-w kafka --node-count 2", "none", "sent nothing to each other"},
+                         {"-w txn-rw-register --node-count 2 --consistency-models read-committed",
+                          "none", "sent nothing to each other"}}) {
+    const std::string node = ' ' + options + " --bin " EDDY_BROKEN_NODE " -- --bug " + bug;
+    CAPTURE(node);
+    const std::string test = " --strict --time-limit 5 --rate 20" + node;
+    const auto expect = [&, &why = why](int expected, const std::string& command) {
+      eddy.expect(expected, command);
+      eddy.expect_output(why);
+    };
+    expect(status, simulate_seed_1 + "--no-shrink" + test);
+    const std::string verdict = split(eddy.output(), '\n').at(0);
+    eddy.expect(status, "check store/latest");
+    CHECK(split(eddy.output(), '\n').at(0) == verdict);
+    eddy.write("table", "part | -w echo" + test);
+    expect(status, "suite --simulate table");
+    const int of_search = std::min(status, 1);
+    expect(of_search, simulate_seed_1 + "--seeds 2 --no-shrink" + test);
+    expect(of_search, fuzz_seed_1 + "--seeds 3 --no-shrink" + node);
+    expect(of_search, "explore --strict --deviations 0 --operations 30" + node);
+  }
+}
+
+TEST_CASE("every command notes what only a strict test rejects") {
+  VerdictRunner eddy;
+  const std::string node =
+      "-w broadcast --node-count 1 --bin " EDDY_BROKEN_NODE " -- --bug garbage-read";
+  eddy.write("table", "part | " + node);
+  for (const std::string& command :
+       {simulate_seed_1 + node, "check store/latest"s, simulate_seed_1 + "--seeds 2 " + node,
+        "suite --simulate table"s, "explore --deviations 0 --operations 30 " + node}) {
+    eddy.expect(0, command);
+    eddy.expect_output("--strict would fail this test: never-broadcast");
+  }
+}
+
+TEST_CASE("an empty option is an error") {
+  VerdictRunner eddy;
+  eddy.write("nobody", "\n");
+  for (const char* command :
+       {"fuzz -w broadcast --bin ''",
+        "test -w broadcast --simulate --bin=", "explore -w broadcast --bin ''",
+        "fuzz -w broadcast --nemesis ''", "test -w echo --simulate --nemesis kill --nemesis ''",
+        "test -w echo --simulate --nodes ,", "test -w echo --simulate --nodes-file nobody",
+        "test -w echo --simulate --strict=", "explore -w echo --script ' '", "suite --maelstrom ''",
+        "suite --only ''", "suite --bin-dir ''", "suite ''", "check -w echo ''", "report ''"}) {
+    eddy.expect(254, command);
+    eddy.expect_output("empty");
+  }
+}
+
+TEST_CASE("the default program is named") {
+  VerdictRunner eddy;
+  for (const char* command :
+       {"test --simulate --time-limit 1", "fuzz --seeds 1", "explore --deviations 0"}) {
+    eddy.expect(0, command + " -w echo"s);
+    eddy.expect_output("solutions/echo");
+  }
+}
+
+TEST_CASE("an option of eddy's own is refused if it can have no effect") {
+  VerdictRunner eddy;
+  eddy.write("custom.sh", "#!/bin/sh\necho '{\"type\": \"add\"}'\n");
+  for (const char* options :
+       {"-w broadcast --crash-tolerance durable",
+        "-w broadcast --nemesis pause --crash-tolerance survivors",
+        "-w echo --nemesis kill --crash-tolerance durable",
+        "-w ./custom.sh --bin " EDDY_BROKEN_NODE " --nemesis kill --crash-tolerance durable",
+        "-w echo --delivery ideal"})
+    eddy.expect(254, simulate_seed_1 + options);
+  eddy.expect(254, "explore -w broadcast --nemesis loss --crash-tolerance durable");
+}
+
+TEST_CASE("words that are not options go to the node, as in Maelstrom") {
+  VerdictRunner eddy;
+  eddy.expect(0,
+              "test -w echo" + bin("needs_argument.py") + "echo --node-count 1 --time-limit 0.1");
+}
+
+TEST_CASE("after the faults, a strict test requires every node to accept a write") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  const std::string counter = simulate_seed_1 +
+                              "--no-shrink -w g-counter --node-count 2 --concurrency 2n --latency "
+                              "50 --time-limit 8 --nemesis-interval 3" +
+                              bin("spin_lock_counter.py");
+  eddy.expect(1, counter + "--strict --nemesis loss");
+  eddy.expect_line("why", "no-final-write: n0 no longer accepts writes");
+  eddy.expect(1, "check --strict -w g-counter < store/latest/history.jsonl");
+  eddy.expect(0, counter + "--nemesis loss");
+
+  eddy.expect(1, simulate_seed_1 +
+                     "--no-shrink --strict -w txn-rw-register --node-count 1 --max-txn-length 1 "
+                     "--time-limit 2" +
+                     bin("locked_key.py"));
+  eddy.expect_line("why", "no-final-write");
+}
+
+TEST_CASE("final operations are retried, unless the test is Maelstrom's") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  eddy.expect(0, simulate_seed_1 +
+                     "--strict -w lin-kv --node-count 1 --concurrency 2n --time-limit 3" +
+                     bin("brief_outage.py"));
+  eddy.expect(0, simulate_seed_1 + "--strict -w kafka --node-count 1 --time-limit 3 --rate 20" +
+                     bin("log_slips.py") + "misses_final_poll");
+  eddy.expect(1, simulate_seed_1 + "--no-shrink -w kafka --node-count 1 --time-limit 3 --rate 20" +
+                     bin("log_slips.py") + "misses_final_poll");
+}
+
+TEST_CASE("a strict check needs a final read, and any check a complete history") {
+  VerdictRunner eddy;
+  eddy.write("counter.edn",
+             "{:time 1, :type :invoke, :process 0, :f :add, :value 3}\n"
+             "{:time 2, :type :ok, :process 0, :f :add, :value 3}\n");
+  eddy.expect(0, "check -w g-counter counter.edn");
+  eddy.expect(1, "check -w g-counter counter.edn --strict");
+  eddy.expect_line("why", "no-final-read");
+
+  // Maelstrom 0.2.3 leaves out the results of its final polls.
+  eddy.write("maelstrom/maelstrom", R"(#!/bin/sh
+mkdir -p store/latest && cd store/latest
+echo '{:workload :kafka}' >jepsen.log
+echo '{:workload {:valid? true, :worst-realtime-lag {:lag 0.25}}, :valid? true}' >results.edn
+cat >history.edn <<END
+{:time 1, :type :invoke, :process 0, :f :send, :value [[:send "1" 7]]}
+{:time 2, :type :ok, :process 0, :f :send, :value [[:send "1" [0 7]]]}
+{:time 3, :type :info, :process :nemesis, :f :start-partition, :value [:isolated {"n0" #{}}]}
+{:time 4, :type :info, :process :nemesis, :f :stop-partition, :value :network-healed}
+{:time 30000000000, :type :invoke, :process 0, :f :poll, :value [[:poll]]}
+{:time 30000000001, :type :ok, :process 0, :f :poll, :value [[:poll]]}
+END
+)");
+  eddy.expect(0, "suite --maelstrom maelstrom --only 5a");
+  eddy.expect_output("lag-s 0.25\n                          note: --nemesis partition did nothing");
+  eddy.expect(2, "check store/latest/5a/store/latest");
+  eddy.expect_line("why", "the history is incomplete");
+}
+
+TEST_CASE("a harmless habit is a note, and hides no bug") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  const std::string log =
+      fuzz_seed_1 + "-w kafka --node-count 1 --nemesis pause --seeds 4" + bin("log_slips.py");
+  eddy.expect(0, log + "lists_0 null_lists");
+  for (const char* note : {"offset 0 for key", "polled null instead of a list", "only empty lists"})
+    eddy.expect_output(note);
+  eddy.expect(1, log + "lists_0 drops_commits --no-shrink");
+  eddy.expect_line("failed", "forgotten-commit");
+  eddy.expect(1, log + "drops_commit_of_0");
+  eddy.expect_line("smallest", "forgotten-commit");
+  eddy.expect_output("]]}]], commit_offsets {\"9\":0}\n");
+  eddy.expect_output("list_committed_offsets -> {}\n");
+
+  eddy.expect(1, "fuzz --jobs 1 --seed 2 --no-shrink -w kafka --node-count 2" +
+                     bin("zero_for_no_commit.py"));
+  eddy.expect_line("failed", "duplicate");
+}
+
+TEST_CASE("the first line has the facts, and the trace has the operations") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  eddy.expect(1, fuzz_seed_1 + "-w txn-rw-register --node-count 2" + bin("lonely_txn.py"));
+  eddy.expect_line("smallest", "returned 1 for key 7 on n0, but nothing on n1");
+  eddy.expect_output("of n0: ok txn [[\"r\",7,1]]\n");
+  eddy.expect_output("of n1: ok txn [[\"r\",7,null]]\n");
+
+  eddy.expect(1,
+              "test --simulate --seed 10 --seeds 20 --jobs 1 --no-shrink -w g-counter --node-count "
+              "3 --concurrency 3n "
+              "--time-limit 1 --rate 10" +
+                  bin("counter_per_node.py"));
+  eddy.expect_line("why", " a stale read");
+
+  eddy.expect(1,
+              simulate_seed_1 +
+                  "--no-shrink -w kafka --node-count 2 --concurrency 2n --time-limit 2 --rate 100" +
+                  bin("log_own_offsets.py"));
+  eddy.expect_line("why", "acknowledged it before the poll.");
+  CHECK_FALSE(contains(Json::parse(eddy.text_of("store/latest/results.json"))["why"], "lin-kv"));
+}
+
+TEST_CASE("a node for another workload is told so, whatever the faults") {
+  VerdictRunner eddy;
+  eddy.expect(1, fuzz_seed_1 + "--no-shrink -w kafka --bin " BUILD "/broadcast/broadcast");
+  eddy.expect_line("failed", "seed 1: not-supported");
+}
+
+TEST_CASE("a suite runs the program that is named, and no shell") {
+  VerdictRunner eddy;
+  for (const std::string file : {"mine", "bin/mine"})
+    eddy.write(file, "#!/bin/sh\necho I am ./" + file + " \"$1|$2|$3|$4\" >&2\n");
+  eddy.write("table", "1 | -w echo --node-count 1 -- $(touch ran) >notes 'a b'\n");
+  eddy.expect(255, "suite table --bin-dir bin --program 1=./mine");
+  eddy.expect_output("I am ./mine $(touch|ran)|>notes|a b");
+  eddy.expect(255, "suite table --bin-dir bin --program 1=mine");
+  eddy.expect_output("I am ./bin/mine");
+}
+
+TEST_CASE("a file in the place of the link to the latest test is not replaced") {
+  VerdictRunner eddy;
+  eddy.write("store/latest", "notes");
+  eddy.expect(255, simulate_seed_1 + "-w echo --time-limit 1");
+  eddy.expect_output("cannot write store/latest");
+  CHECK(eddy.text_of("store/latest") == "notes");
+}
