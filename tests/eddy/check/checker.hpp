@@ -23,6 +23,9 @@ struct CheckOptions {
   /// Maelstrom's checker fails if every poll of a key returned an empty list. That is rare in its
   /// own tests, so a test whose generator provokes it must not blame the node.
   bool allows_empty_logs = false;
+  /// Whether all that the history's reads returned must survive later crashes. That holds when a
+  /// crash tolerance is checked; for `survivors`, pass history_of_survivors().
+  bool reads_survive_crashes = false;
 };
 
 /// Returns the valid names for CheckOptions::consistency_models.

@@ -170,6 +170,57 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
   return result;
 }
 
+/// A read, and the sum of the acknowledged adds that were invoked after it had completed.
+struct ReadAndLaterAdds {
+  const Op* read = nullptr;
+  std::int64_t later_adds = 0;
+  std::int64_t least_final_sum = 0;
+};
+
+/// Returns the read that proves the highest final sum. It has no `read` if an add is negative.
+ReadAndLaterAdds highest_proven_sum(const History& history, const CheckOptions& options) {
+  ReadAndLaterAdds highest;
+  std::int64_t last_kill = INT64_MIN;  // its index
+  for (const auto& [op, partner] : pair_ops(history)) {
+    if (op.process == nemesis_process) {
+      const FaultSpec* const fault = fault_begun_by(op);
+      if (!fault || !fault->has(FaultSpec::kills) || options.reads_survive_crashes) continue;
+      highest = {};  // a read may have counted adds that were never acknowledged, and are now lost
+      last_kill = op.index;
+    } else if (op.f == "add" && op.type == OpType::invoke && is_int64(op.value)) {
+      const auto delta = op.value.get<std::int64_t>();
+      if (delta < 0) return {};
+      if (!partner || partner->type != OpType::ok) continue;
+      highest.later_adds = saturating_add(highest.later_adds, delta);
+      highest.least_final_sum = saturating_add(highest.least_final_sum, delta);
+    } else if (op.f == "read" && op.type == OpType::ok && !op.final && is_int64(op.value)) {
+      const auto value = op.value.get<std::int64_t>();
+      if (partner->index > last_kill && (!highest.read || value >= highest.least_final_sum))
+        highest = {&op, 0, value};
+    }
+  }
+  return highest;
+}
+
+/// An add with an unknown outcome can hide the loss of an acknowledged one, because the sum is the
+/// same. But once a read has counted it, all later adds must come on top.
+CheckResult check_growing_counter(const History& history, const CheckOptions& options) {
+  CheckResult result = check_counter(history, options);
+  const auto [read, later_adds, least_final_sum] = highest_proven_sum(history, options);
+  if (!read || result.count("final-read") > 0 || result.count("impossible-read") > 0) return result;
+  for (const Op& op : history)
+    if (op.final && op.type == OpType::ok && op.process != nemesis_process &&
+        op.value < least_final_sum)
+      result.add_strict_only(
+          "lost-add",
+          Sentence(
+              "{} read {} at the end, but {} had read {} at {}, and the adds that were invoked "
+              "and acknowledged after that sum to {}.",
+              client_of(op), op.value, client_of(*read), read->value, format_seconds(read->time_ns),
+              later_adds));
+  return result;
+}
+
 /// The final reads of a counter must be equal.
 void check_final_sums(const OperationsByPhase& history, CheckResult& result) {
   for (const auto& [node, ops] : history.final_ok_by_node) {
@@ -221,7 +272,7 @@ Checker g_counter_checker() {
   return {.name = "g-counter",
           .operation_names = {"add"},
           .marks_final_reads = true,
-          .check = check_counter,
+          .check = check_growing_counter,
           .check_final_state = check_final_growing_sums,
           .check_propagation = check_sum_propagation};
 }

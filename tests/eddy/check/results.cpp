@@ -177,6 +177,7 @@ HistoryResult check_history(const Checker& checker, const History& whole_history
                                   : history;
 
   options.allows_empty_logs = strict && trial;
+  options.reads_survive_crashes = facts.tolerance > none;
   HistoryResult results = {.workload = check(checker, guaranteed, options),
                            .other_checks = facts.checks,
                            .stats = operation_stats(checker, history)};

@@ -127,3 +127,35 @@ TEST_CASE("after a kill a counter may go back") {
   const Script killed = adds_of({2}).read(1, 2).fault("kill").read(1, 0);
   CHECK(find_checker("pn-counter").check(killed.history(), {}).findings.empty());
 }
+
+TEST_CASE("an add of unknown outcome that has been read cannot hide a lost add") {
+  const auto lost_adds = [](Script script, int final_read, const CheckOptions& options = {},
+                            const char* workload = "g-counter") {
+    const CheckResult result =
+        find_checker(workload).check(script.read(9, final_read).final().history(), options);
+    CHECK(result.verdict() == Verdict::valid);  // the finding is strict-only
+    return result.count("lost-add");
+  };
+  const Script unknown = Script().invoke(0, "add", 1).info(0);
+  const Script hidden = Script(unknown).read(1, 1).invoke(2, "add", 1).ok(2);
+  CHECK(lost_adds(hidden, 1) == 1);
+  CHECK(lost_adds(hidden, 2) == 0);
+  CHECK(lost_adds(hidden, 1, {}, "pn-counter") == 0);
+  CHECK(lost_adds(Script(hidden).read(3, 0), 1) == 1);  // a stale read excuses nothing
+  CHECK(lost_adds(Script(unknown).read(1, 1), 0) == 1);
+
+  // The read may have counted an add that was invoked before the read completed.
+  CHECK(lost_adds(Script(unknown).invoke(1, "read").invoke(2, "add", 1).ok(1, 1).ok(2), 1) == 0);
+  // Only acknowledged adds must count, and a negative one may cancel them.
+  CHECK(lost_adds(Script(unknown).read(1, 1).invoke(2, "add", 1).info(2), 1) == 0);
+  CHECK(lost_adds(Script(hidden).invoke(3, "add", -1).info(3), 1) == 0);
+
+  // A read before a kill counts only if a crash tolerance protects it.
+  const Script killed = Script(hidden).fault("kill");
+  CHECK(lost_adds(killed, 1) == 0);
+  CHECK(lost_adds(killed, 1, {.reads_survive_crashes = true}) == 1);
+  const Script during = Script(unknown).invoke(1, "read").fault("kill").ok(1, 1);
+  CHECK(lost_adds(Script(during).invoke(2, "add", 1).ok(2), 1) == 0);
+  CHECK(lost_adds(Script(killed).read(1, 1).invoke(2, "add", 0).ok(2), 1) == 0);
+  CHECK(lost_adds(Script(unknown).fault("kill").read(1, 1).invoke(2, "add", 1).ok(2), 1) == 1);
+}
