@@ -4,101 +4,122 @@
 
 #include <algorithm>
 
-#include "glomers/replication/replica.hpp"
 #include "glomers/services.hpp"
 
 namespace glomers {
 
-struct Add {
-  static constexpr const char* type = "add";
-  std::int64_t delta = 0;
-  static constexpr auto fields = std::tuple(field("delta", &Add::delta));
-};
-
-/// Keeps a node's total below 2^53 for at least two million adds.
-constexpr std::int64_t max_delta = std::int64_t{1} << 32;
-
-constexpr RetryPolicy until_reply = {.attempts = RetryPolicy::unlimited};
-
-/// A node from which no total has arrived for this long is silent. It may be idle, cut off or dead.
-/// This node can be silent too: a write from before its restart may have changed its total.
-constexpr Time max_silence = 3s;
-
-/// How long a read waits for seq-kv before it settles for the totals that this node has.
-constexpr Time max_read_delay = 2s;
-
-/// Each node stores the total of its own adds in seq-kv, under its id, and then replicates it to
-/// the other nodes. The counter's value is the sum of all totals. A read needs no messages, unless
-/// a node is silent: its total is then read from seq-kv.
+/// Each node stores the total of its own adds in seq-kv, and the counter's value is the sum of all
+/// totals. seq-kv is the only source of truth: the nodes never talk to each other.
 class GCounter {
  public:
-  explicit GCounter(Node& node)
-      : node_(node),
-        store_(seq_kv(node)),
-        replica_(node, {.deliver = [this](const Replica::Entry& entry) { apply(entry); },
-                        .check_entry = [](const Json& entry) { read_uint53(entry, "total"); },
-                        .latency_budget = 1s}) {
-    node.pause_requests();
-    node.on_ready([this] {
-      read_stored(node_.index(),
-                  [this](std::int64_t total) {  // from before a restart, if there was one
-                    set_stored(total);
-                    node_.resume_requests();
-                  });
-    });
-    node.on<Add>([this](const Message& request, const Add& add) {
-      if (add.delta < 0 || add.delta > max_delta) throw_malformed("delta", "is out of range");
-      if (add.delta == 0) return node_.reply(request, {{"type", "add_ok"}});  // nothing to store
-      waiting_.push_back(request);
-      waiting_sum_ += add.delta;
-      write_waiting();
-    });
+  explicit GCounter(Node& node) : node_(node), store_(seq_kv(node)) {
+    node.on_init([this] { process_ = random_number(); });
+    node.on<Add>([this](const Message& request, const Add& body) { add(request, body.delta); });
     node.on("read", [this](const Message& request) { read(request); });
   }
 
  private:
-  struct Total {
-    MaxRegister<std::int64_t> replicated;
-    std::int64_t fetched = 0;  ///< from seq-kv
-    Time updated_at = long_ago;
+  struct Add {
+    static constexpr const char* type = "add";
+    std::int64_t delta = 0;
+    static constexpr auto fields = std::tuple(field("delta", &Add::delta));
   };
 
-  // Reading the counter.
+  /// Keeps a node's total below 2^53 for at least two million adds.
+  static constexpr std::int64_t max_delta = std::int64_t{1} << 32;
 
-  void apply(const Replica::Entry& entry) {
-    // An old total may arrive after a newer one if its node was restarted in between.
-    Total& total = totals_[entry.author];
-    total.replicated.merge(entry.value.get<std::int64_t>(), entry.id, replica_);
-    // The first total after a silence may be an old one from a node that has died since.
-    if (!is_silent(total) && entry.value > total.fetched) total.updated_at = node_.now();
+  /// How long reads use the cached totals. Refreshing them costs two messages per node, and eddy's
+  /// strict mode expects an add to be visible within 5 s.
+  static constexpr Time max_cache_age = 3s;
+
+  /// How long a read waits for seq-kv before it settles for the cached totals. It must be answered
+  /// within the reply limit.
+  static constexpr Time max_read_delay = 2s;
+
+  static constexpr RetryPolicy until_reply = {.attempts = RetryPolicy::unlimited};
+
+  /// What a node stores in seq-kv, under its id.
+  struct Record {
+    std::int64_t total = 0;   ///< of all adds that this node has accepted
+    std::int64_t writer = 0;  ///< identifies the process that wrote the record
+
+    bool operator==(const Record&) const = default;
+    Json to_json() const { return {total, writer}; }
+
+    static Record from_json(const Json& json) {
+      if (!json.is_array() || json.size() != 2) throw_type_error("record", "[total, writer]", json);
+      return {read_uint53(json[0], "total"), read_uint53(json[1], "writer")};
+    }
+  };
+
+  /// Adds that share one write.
+  struct Batch {
+    std::vector<Message> requests;
+    std::int64_t sum = 0;
+  };
+
+  // Adding.
+
+  void add(const Message& request, std::int64_t delta) {
+    if (delta < 0 || delta > max_delta) throw_malformed("delta", "is out of range");
+    if (delta == 0) return node_.reply(request, {{"type", "add_ok"}});  // nothing to store
+    waiting_.requests.push_back(request);
+    waiting_.sum += delta;
+    write_next_batch();
   }
 
-  bool is_silent(const Total& total) const { return total.updated_at + max_silence <= node_.now(); }
+  void write_next_batch() {
+    if (!writing_.requests.empty() || waiting_.requests.empty()) return;
+    writing_ = std::exchange(waiting_, {});
+    write();
+  }
+
+  void write() {
+    const Record next = {own_.total + writing_.sum, process_};
+    const auto on_reply = [this, next](const RpcResult& result) {
+      if (result.ok()) return acknowledge(next);
+      // Either an earlier attempt has succeeded, or a process from before a restart has written
+      // the record. Both may have stored the same total, but not the same writer.
+      read_record(node_.id(), [this, next](const Record& stored) {
+        if (stored == next) return acknowledge(next);
+        own_ = stored;
+        write();
+      });
+    };
+    store_.cas(node_.id(), own_.to_json(), next.to_json(), on_reply, until_reply);
+  }
+
+  void acknowledge(const Record& stored) {
+    own_ = stored;
+    cache(node_.id(), stored);
+    for (const Message& request : std::exchange(writing_, {}).requests)
+      node_.reply(request, {{"type", "add_ok"}});
+    write_next_batch();
+  }
+
+  // Reading.
 
   void read(const Message& request) {
-    std::vector<NodeIndex> silent;
-    for (NodeIndex index = 0; index < node_.ids().size(); ++index)
-      if (is_silent(totals_[index])) silent.push_back(index);
-    if (silent.empty()) return reply_with_sum(request);
-    if (readers_.empty()) read_timer_ = node_.after(max_read_delay, [this] { serve_readers(); });
+    if (node_.now() < refreshed_at_ + max_cache_age) return reply_with_sum(request);
     readers_.push_back(request);
-    if (pending_fetches_ == 0) fetch(silent);
+    if (pending_records_ == 0) refresh();
+    // A new process has to wait: its cache may lack even the adds of this very client.
+    if (readers_.size() == 1 && refreshed_at_ != long_ago)
+      read_timer_ = node_.after(max_read_delay, [this] { serve_readers(); });
   }
 
-  /// Reads totals. seq-kv may show a client any state since that client's last write,
-  /// so this begins with a write.
-  void fetch(const std::vector<NodeIndex>& nodes) {
-    pending_fetches_ = nodes.size();
-    const auto on_written = [this, nodes, began = node_.now()](const RpcResult&) {
-      for (const NodeIndex index : nodes)
-        read_stored(index, [this, index, began](std::int64_t stored) {
-          Total& total = totals_[index];
-          total.fetched = std::max(total.fetched, stored);
-          total.updated_at = std::max(total.updated_at, began);
-          if (--pending_fetches_ == 0) serve_readers();
+  /// seq-kv may show a node any state since that node's last write, so this begins with a write.
+  void refresh() {
+    pending_records_ = node_.ids().size();
+    const auto on_written = [this, began = node_.now()](const RpcResult&) {
+      for (const std::string& id : node_.ids())
+        read_record(id, [this, began](const Record&) {
+          if (--pending_records_ > 0) return;
+          refreshed_at_ = began;
+          serve_readers();
         });
     };
-    store_.write("sync/" + node_.id(), node_.random().next() >> 16, on_written, until_reply);
+    store_.write("sync/" + node_.id(), random_number(), on_written, until_reply);
   }
 
   void serve_readers() {
@@ -108,67 +129,47 @@ class GCounter {
 
   void reply_with_sum(const Message& request) {
     std::int64_t sum = 0;
-    for (const auto& [index, total] : totals_)
-      sum += std::max(total.replicated.value(), total.fetched);
+    for (const auto& [id, total] : totals_) sum += total;
     node_.reply(request, {{"type", "read_ok"}, {"value", sum}});
   }
 
-  // Storing this node's total.
-
-  void read_stored(NodeIndex index, std::function<void(std::int64_t)> callback) {
-    const auto on_read = [callback](const Result<std::int64_t>& total) { callback(total.get()); };
-    store_.read_or<std::int64_t>(node_.ids()[index], 0, on_read, until_reply);
-  }
-
-  void set_stored(std::int64_t total) {
-    if (total > stored_) replica_.append(total);
-    stored_ = total;
-  }
-
-  /// Stores all waiting adds with one write, unless a write is in progress.
-  void write_waiting() {
-    if (!writing_.empty() || waiting_.empty()) return;
-    writing_ = std::exchange(waiting_, {});
-    write(std::exchange(waiting_sum_, 0));
-  }
-
-  void write(std::int64_t sum) {
-    const std::int64_t total = stored_ + sum;
-    const auto on_reply = [this, sum, total](const RpcResult& result) {
-      if (result.ok()) return acknowledge(total);
-      // The store does not hold `stored_`. Either an earlier attempt has succeeded, and it holds
-      // `total`, or a write from before a restart has arrived late, and the sum must be added to
-      // that. If both would store the same total, it does not matter which one did.
-      read_stored(node_.index(), [this, sum, total](std::int64_t stored) {
-        if (stored == total) return acknowledge(total);
-        stored_ = stored;
-        write(sum);
-      });
+  /// Reads a node's record and caches its total. Keeps trying until the record is well formed.
+  void read_record(const std::string& id, const std::function<void(const Record&)>& done) {
+    const auto on_reply = [this, id, done](const Result<Json>& result) {
+      Record record;
+      try {
+        record = Record::from_json(result.get());
+      } catch (const RpcError& error) {
+        node_.log("cannot read key '" + id + "' of seq-kv: " + error.what());
+        node_.after(until_reply.timeout, [this, id, done] { read_record(id, done); });
+        return;
+      }
+      cache(id, record);
+      done(record);
     };
-    store_.cas(node_.id(), stored_, total, on_reply, until_reply);
+    store_.read_or<Json>(id, Record().to_json(), on_reply, until_reply);
   }
 
-  void acknowledge(std::int64_t total) {
-    set_stored(total);
-    for (const Message& request : std::exchange(writing_, {}))
-      node_.reply(request, {{"type", "add_ok"}});
-    write_waiting();
+  /// Replies may arrive out of order, but a total only grows.
+  void cache(const std::string& id, const Record& record) {
+    totals_[id] = std::max(totals_[id], record.total);
   }
+
+  std::int64_t random_number() { return static_cast<std::int64_t>(node_.random().next() >> 16); }
 
   Node& node_;
   Kv store_;
 
-  std::map<NodeIndex, Total> totals_;
-  std::vector<Message> readers_;  ///< reads that wait for a fetch
+  std::int64_t process_ = 0;  ///< new each time the node starts
+  Record own_;                ///< this node's record, as far as this process knows
+  Batch writing_;             ///< empty unless a write is in progress
+  Batch waiting_;             ///< for the next write
+
+  std::map<std::string, std::int64_t> totals_;  ///< the cache, by node
+  Time refreshed_at_ = long_ago;     ///< the cache includes all adds acknowledged by then
+  std::size_t pending_records_ = 0;  ///< that the refresh in progress has yet to read
+  std::vector<Message> readers_;     ///< reads that wait for the refresh
   TimerId read_timer_ = {};
-  std::size_t pending_fetches_ = 0;
-
-  std::int64_t stored_ = 0;       ///< this node's total in seq-kv
-  std::vector<Message> waiting_;  ///< adds that wait for the next write
-  std::int64_t waiting_sum_ = 0;
-  std::vector<Message> writing_;  ///< adds in the write that is in progress
-
-  Replica replica_;
 };
 
 }  // namespace glomers
