@@ -14,19 +14,19 @@ namespace glomers {
 /// own routes, so `topology` is acknowledged and ignored.
 class Broadcast {
  public:
-  static constexpr Time default_latency_budget = 560ms;
+  /// Part 3d allows 600 ms. The rest is for what a Replica cannot plan for, such as a late timer.
+  static constexpr Time default_latency_budget = 600ms - 40ms;
 
   Broadcast(Node& node, bool is_durable, Time latency_budget) {
     if (is_durable)
-      log_.emplace(node, SharedLog::Options{
-                             .apply = [this](const Json& v) { return values_.insert(v).second; },
-                             .check = [](const Json&) {},
-                             .save = [this] { return values_; },
-                             .load = [this](const Json& state) { state.get_to(values_); }});
+      log_.emplace(node, SharedLog::Options{.apply = [this](const Json& v) { return insert(v); },
+                                            .check = [](const Json&) {},
+                                            .save = [this] { return values_; },
+                                            .load = [this](const Json& state) { load(state); }});
     else
-      replica_.emplace(
-          node, Replica::Options{.deliver = [this](const auto& it) { values_.insert(it.value); },
-                                 .latency_budget = latency_budget});
+      replica_.emplace(node,
+                       Replica::Options{.deliver = [this](const auto& it) { insert(it.value); },
+                                        .latency_budget = latency_budget});
 
     node.on("broadcast", [this, &node](const Message& request) {
       add(request.body.at("message"), [&node, request] {
@@ -46,13 +46,25 @@ class Broadcast {
 
  private:
   void add(const Json& value, const std::function<void()>& done) {
-    if (values_.contains(value)) return done();
+    if (texts_.contains(to_text(value))) return done();
     if (log_) return log_->submit(value, [done](const Json&) { done(); });
     replica_->append(value);
     done();
   }
 
-  std::set<Json> values_;
+  bool insert(const Json& value) {
+    const bool is_new = texts_.insert(to_text(value)).second;
+    if (is_new) values_.push_back(value);
+    return is_new;
+  }
+
+  /// Values are never removed, so a snapshot has all that this node has.
+  void load(const Json& snapshot) {
+    for (const Json& value : snapshot.get<std::vector<Json>>()) insert(value);
+  }
+
+  std::vector<Json> values_;     ///< in the order of arrival
+  std::set<std::string> texts_;  ///< Json's own comparison would confuse -1 with 2^64 - 1
   std::optional<Replica> replica_;
   std::optional<SharedLog> log_;
 };

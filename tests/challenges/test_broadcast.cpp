@@ -27,9 +27,20 @@ TEST_CASE("a value is acknowledged and can be read") {
   CHECK(t.request({{"type", "read"}}) == Json({{"type", "read_ok"}, {"messages", Json::array()}}));
   for (const Json& value : {Json(1), Json("1"), Json({1, nullptr}), Json(1)})
     CHECK(t.request(broadcast(value)) == Json({{"type", "broadcast_ok"}}));
-  CHECK(t.request({{"type", "read"}}).at("messages") == Json({1, {1, nullptr}, "1"}));
+  CHECK(t.request({{"type", "read"}}).at("messages") == Json({1, "1", {1, nullptr}}));
   CHECK(error_code(t.request({{"type", "broadcast"}})) == ErrorCode::malformed_request);
   CHECK(t.request({{"type", "read"}}).at("messages").size() == 3);
+}
+
+TEST_CASE("-1 and 2^64 - 1 are different values") {
+  for (const std::vector<std::string>& arguments : {std::vector<std::string>{}, {"--durable"}}) {
+    TestCluster c(2, solution("broadcast", arguments));
+    for (const Json& value : {Json(-1), Json(UINT64_MAX), Json({-1}), Json({UINT64_MAX})})
+      c.request("n0", broadcast(value));
+    c.run_for(2s);
+    CHECK(to_text(c.request("n1", {{"type", "read"}}).at("messages")) ==
+          "[-1,18446744073709551615,[-1],[18446744073709551615]]");
+  }
 }
 
 TEST_CASE("other nodes can read every value that a node accepts, however deeply it is nested") {
