@@ -52,7 +52,7 @@ class CausalRegisters : public Registers {
       : node_(node),
         replica_(node, {.deliver = [this](const Replica::Entry& entry) { apply(entry); },
                         .check_entry = [](const Json& entry) { read_uint53(entry.at(2), "time"); },
-                        .latency_budget = 120ms}) {}
+                        .latency_budget = latency_budget}) {}
 
   void submit(const Json& txn, SharedLog::Done done) override {
     clock_us_ = std::max(clock_us_ + 1, to_us(node_.wall_clock()));
@@ -60,6 +60,10 @@ class CausalRegisters : public Registers {
   }
 
  private:
+  /// How stale reads on other nodes are, and how much a crash loses. The challenge sets no limit,
+  /// so this is a choice: a delay that a person barely notices. Halving it doubles the messages.
+  static constexpr Time latency_budget = 120ms;
+
   struct Write {
     std::int64_t time_us = 0;
     EntryId entry;  ///< breaks ties, between nodes and within a transaction
@@ -103,10 +107,11 @@ class CausalRegisters : public Registers {
 class SerializableRegisters : public Registers {
  public:
   explicit SerializableRegisters(Node& node)
-      : log_(node, {.apply = [this](const Json& txn) { return run(txn); },
-                    .check = check_txn,
-                    .save = [this] { return registers_; },
-                    .load = [this](const Json& state) { registers_ = state; }}) {}
+      : log_(node,
+             {.apply = [this](const Json& txn) { return run(txn); },
+              .check = check_txn,
+              .save = [this] { return registers_; },
+              .load = [this](const Json& state) { registers_ = state.get<Json::object_t>(); }}) {}
 
   void submit(const Json& txn, SharedLog::Done done) override { log_.submit(txn, std::move(done)); }
 

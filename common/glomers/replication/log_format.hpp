@@ -1,0 +1,56 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "glomers/body.hpp"
+
+// The values that a SharedLog stores in lin-kv and sends to other nodes. Each has a to_json(), and
+// a read_value() that throws malformed-request as those in body.hpp do.
+
+namespace glomers {
+
+/// Commands that one process submitted together. A page holds many batches, and is sent many times,
+/// so in JSON the fields have no names: ["session", number, [command, ...]].
+struct CommandBatch {
+  std::string session;      ///< identifies the process
+  std::int64_t number = 0;  ///< within the session; the first is 1
+  std::vector<Json> commands;
+};
+
+/// Successive batches of the log. Pages are numbered from 0.
+using Page = std::vector<CommandBatch>;
+
+/// Successive pages of the log. The last one is *open*: the log may have more batches in that page.
+/// The others are *closed*, and never change.
+struct Segment {
+  std::int64_t first_page = 0;
+  std::vector<Page> pages = {Page()};  ///< never empty
+  std::int64_t writer = 0;             ///< the index of the node that appended last
+
+  std::int64_t open_page() const { return first_page + std::ssize(pages) - 1; }
+  const Page& page(std::int64_t number) const {
+    return pages.at(static_cast<std::size_t>(number - first_page));
+  }
+  /// Returns the pages from this number on, or else the open page.
+  Segment from_page(std::int64_t number) const;
+};
+
+/// The state after all pages before `open_page`, and possibly a part of that one.
+struct LogSnapshot {
+  std::int64_t open_page = 0;
+  std::map<std::string, std::int64_t> sessions;  ///< the number of the last batch of each
+  Json state;
+};
+
+void to_json(Json& json, const CommandBatch& batch);
+void to_json(Json& json, const Segment& segment);
+void to_json(Json& json, const LogSnapshot& snapshot);
+
+void read_value(const Json& json, const std::string& field, CommandBatch& out);
+void read_value(const Json& json, const std::string& field, Segment& out);
+void read_value(const Json& json, const std::string& field, LogSnapshot& out);
+
+}  // namespace glomers
