@@ -11,6 +11,11 @@ namespace {
 
 using namespace glomers;
 
+/// How soon polls return a message. That takes two deliveries: the message reaches every node, and
+/// their promises come back. The challenge sets no limit, so this is a choice: a delay that a
+/// person barely notices. In part 5c, it lets about 30 operations share a message.
+constexpr Time max_lag = 130ms;
+
 /// Lamport's total order (1978), for each key. Node i of n assigns the offsets that are congruent
 /// to i modulo n and greater than all that it has seen. Whenever it sees an offset, it promises to
 /// assign only greater ones. The messages below the least promise are final.
@@ -28,7 +33,7 @@ class LeaderlessBroker : public Broker {
       : node_(node),
         replica_(node, {.deliver = [this](const Replica::Entry& entry) { apply(entry); },
                         .check_entry = check_entry,
-                        .latency_budget = 65ms}) {  // a message is visible within twice that
+                        .latency_budget = max_lag / 2}) {
     node.pause_requests();
     node.on_ready([this] { replica_.append({{"start", true}}); });
   }

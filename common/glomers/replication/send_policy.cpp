@@ -7,12 +7,22 @@ namespace {
 
 using State = Link::State;
 
-/// A neighbour usually has entries to send within this time, so its reply costs no extra message.
+/// How long an acknowledgement may wait for a batch that carries it. A busy neighbour sends one
+/// within this time, so acknowledgements cost no extra messages.
 constexpr Time min_reply_time = 1500ms;
+/// More than two round trips of the slowest network in the challenges, so that a busy machine does
+/// not look like a broken link.
 constexpr Time min_retry_interval = 500ms;
-// Maelstrom allows 10 s after a fault. A dead hub is suspected after a timeout and a retry.
+
+// Maelstrom allows 10 s for recovery after a fault. Replacing a dead hub takes a reply time and two
+// retry intervals. Using a healed link again takes a probe interval and a catch-up.
 constexpr Time max_retry_interval = 2s;
 constexpr Time max_probe_interval = 4s;
+
+// How long a starting node waits for a batch before it probes its neighbours. A busy cluster sends
+// one sooner. The hub goes first, because its probes make those of its followers unnecessary.
+constexpr Time first_hub_probe = 2 * min_retry_interval;
+constexpr Time first_follower_probe = first_hub_probe + min_retry_interval;
 
 /// At most ten years, so that sums do not overflow.
 Time from_wire(std::int64_t ms) {
@@ -30,9 +40,9 @@ SendPolicy::SendPolicy(Node& node, const Logs& logs, LogId own_log, Time latency
   for (NodeIndex index = 0; index < node.ids().size(); ++index) {
     if (index == node.index()) continue;
     Peer& peer = peers_.emplace_back(Peer{index, Link(own_log), is_own_hub()});
-    // This may be a restart, so the node must contact its neighbours. The hub goes first.
+    // This may be a restart, so the node must contact its neighbours.
     if (is_neighbour(peer))
-      peer.deadline = node.now() + (is_own_hub() ? 1s : 1500ms);
+      peer.deadline = node.now() + (is_own_hub() ? first_hub_probe : first_follower_probe);
     else
       peer.link.pause();
   }
@@ -137,8 +147,7 @@ void SendPolicy::choose_hub() {
     // failed too, so they are all probed at once.
     const bool is_candidate =
         peer.index >= hub && peer.index <= 2 * hub && peer.index < node_.index();
-    if (is_candidate && peer.silent_since == never && peer.link.state() != State::catch_up)
-      probe(peer);
+    if (is_candidate && is_responsive(peer) && peer.link.state() != State::catch_up) probe(peer);
   }
 }
 
@@ -216,14 +225,14 @@ bool SendPolicy::has_entries_to_send() const {
 bool SendPolicy::is_quiet() const {
   return std::ranges::all_of(peers_, [this](const Peer& peer) {
     return !is_neighbour(peer) || is_suspected(peer) ||
-           (peer.link.is_current() && peer.deadline == never);
+           (peer.link.is_current() && !peer.is_awaited());
   });
 }
 
 /// A neighbour is probed at once, and then until it answers.
 Time SendPolicy::probe_due(const Peer& peer) const {
   if (!is_neighbour(peer) || peer.link.state() != State::probe) return never;
-  return peer.silent_since == never ? node_.now() : peer.probed_at + probe_interval(peer);
+  return is_responsive(peer) ? node_.now() : peer.probed_at + probe_interval(peer);
 }
 
 /// Exponential back-off, which delays recovery by a sixteenth of the time that a link was down.

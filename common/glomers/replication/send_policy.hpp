@@ -44,6 +44,13 @@ struct Status {
 /// with the round-trip time.
 class SendPolicy {
  public:
+  /// What this node's probes say about a peer.
+  enum class Health {
+    responsive,  ///< no probe is unanswered
+    probed,      ///< one probe is unanswered so far
+    suspected,   ///< a probe went unanswered and was repeated; the peer cannot be this node's hub
+  };
+
   struct Peer {
     NodeIndex index;
     Link link;
@@ -55,6 +62,12 @@ class SendPolicy {
     Time reply_due = never;  ///< the peer expects a batch by then
     Time heard_at = long_ago;
     Time clock{0};  ///< the peer's clock at `heard_at`
+
+    Health health() const {
+      if (silent_since == never) return Health::responsive;
+      return probed_at > silent_since ? Health::suspected : Health::probed;
+    }
+    bool is_awaited() const { return deadline != never; }
   };
 
   /// Must be constructed when the node is ready.
@@ -82,8 +95,8 @@ class SendPolicy {
 
   bool is_own_hub() const { return hub_ == node_.index(); }
   bool is_neighbour(const Peer& peer) const { return peer.index == hub_ || peer.is_follower; }
-  /// Whether a probe went unanswered and was repeated.
-  static bool is_suspected(const Peer& peer) { return peer.probed_at > peer.silent_since; }
+  static bool is_responsive(const Peer& peer) { return peer.health() == Health::responsive; }
+  static bool is_suspected(const Peer& peer) { return peer.health() == Health::suspected; }
   bool is_unreached(const Peer& peer) const;
   bool has_entries_to_send() const;
   bool is_quiet() const;
