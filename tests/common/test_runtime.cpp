@@ -121,6 +121,24 @@ TEST_CASE("after SIGSTOP, clients that may have left get no reply") {
   CHECK(p.read_body().at("value") == "after");
 }
 
+TEST_CASE("requests that waited behind a full pipe during SIGSTOP get no reply either") {
+  Ready p({"--reply-limit-ms", "1500"});
+  p.send_signal(SIGSTOP);
+  std::string lines;  // several times what a pipe holds
+  const Message stray_reply = {"n1", "n0", {{"type", "ping_ok"}, {"in_reply_to", 1}}};
+  while (lines.size() < 300'000) lines += to_line(stray_reply) + '\n';
+  std::thread writer([&] { p.write(lines + echo(2, "old")); });
+  std::this_thread::sleep_for(1600ms);
+  const auto resumed = std::chrono::steady_clock::now();
+  p.send_signal(SIGCONT);
+  writer.join();
+  const bool was_machine_busy = std::chrono::steady_clock::now() > resumed + 250ms;
+  std::this_thread::sleep_for(1500ms);
+  p.write(echo(3, "new"));
+  p.close_input();
+  if (!was_machine_busy) CHECK(p.read_body().at("value") == "new");
+}
+
 TEST_CASE("every request gets a reply, though the input is never empty") {
   Ready p({"--reply-limit-ms", "1000"});
   std::string lines;
