@@ -3,3 +3,6 @@ target_link_libraries(txn_rw_register PRIVATE glomers::replication)
 
 add_executable(naive_txn_rw_register naive.cpp)
 target_link_libraries(naive_txn_rw_register PRIVATE glomers::common)
+
+add_executable(simple_txn_rw_register simple.cpp)
+target_link_libraries(simple_txn_rw_register PRIVATE glomers::common)

@@ -8,18 +8,30 @@
 using namespace glomers;
 using eddy::contains;
 
-TEST_CASE("echo replies with the value that it receives") {
-  Process echo({BUILD "/echo/echo"});
-  const auto request = [&](Json body) {
+namespace {
+
+/// A program that runs as the only node.
+struct SingleNode : Process {
+  explicit SingleNode(const std::string& program) : Process({BUILD "/" + program}) {
+    request({{"type", "init"}, {"node_id", "n0"}, {"node_ids", {"n0"}}});
+  }
+
+  /// Returns the body of the next message that the node sends.
+  Json request(Json body) {
     body["msg_id"] = 1;
-    echo.write(to_line({"c1", "n0", body}) + '\n');
-    return parse_message(echo.read_line()).body;
-  };
-  request({{"type", "init"}, {"node_id", "n0"}, {"node_ids", {"n0"}}});
+    write(to_line({"c1", "n0", body}) + '\n');
+    return parse_message(read_line()).body;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("echo replies with the value that it receives") {
+  SingleNode echo("echo/echo");
   for (const Json& value : {Json("hello"), Json(1), Json(), Json({{"a", {1, 2.5}}})})
-    CHECK(request({{"type", "echo"}, {"echo", value}}) ==
+    CHECK(echo.request({{"type", "echo"}, {"echo", value}}) ==
           Json({{"type", "echo_ok"}, {"echo", value}, {"in_reply_to", 1}}));
-  CHECK(error_code(request({{"type", "echo"}})) == ErrorCode::malformed_request);
+  CHECK(error_code(echo.request({{"type", "echo"}})) == ErrorCode::malformed_request);
 }
 
 TEST_CASE("each solution has a --help") {
@@ -39,4 +51,29 @@ TEST_CASE("the solutions explain the options that they refuse") {
   Process broadcast({BUILD "/broadcast/broadcast", "--within-ms", "0"});
   CHECK(broadcast.wait() == 254);
   CHECK(contains(broadcast.read_errors(), "from 1 to 60000"));
+}
+
+TEST_CASE("the simple solutions refuse malformed requests") {
+  const std::pair<std::string, const char*> requests[] = {
+      {"broadcast", R"({"type": "broadcast"})"},
+      {"g_counter", R"({"type": "add", "delta": -1})"},
+      {"g_counter", R"({"type": "add", "delta": 0.5})"},
+      {"kafka_log", R"({"type": "send", "key": 1, "msg": 1})"},
+      {"kafka_log", R"({"type": "poll", "offsets": {"k": -1}})"},
+      {"kafka_log", R"({"type": "commit_offsets", "offsets": {"k": "1"}})"},
+      {"kafka_log", R"({"type": "list_committed_offsets", "keys": "k"})"},
+      {"txn_rw_register", R"({"type": "txn", "txn": [["w", 1]]})"},
+      {"txn_rw_register", R"({"type": "txn", "txn": [["append", 1, 2]]})"}};
+  for (const auto& [challenge, body] : requests) {
+    INFO(body);
+    SingleNode node(challenge + "/simple_" + challenge);
+    CHECK(error_code(node.request(Json::parse(body))) == ErrorCode::malformed_request);
+  }
+}
+
+TEST_CASE("the simple broadcast keeps -1 and 2^64 - 1 apart") {
+  SingleNode node("broadcast/simple_broadcast");
+  for (const Json& value : {Json(-1), Json(UINT64_MAX)})
+    node.request({{"type", "broadcast"}, {"message", value}});
+  CHECK(node.request({{"type", "read"}}).at("messages").size() == 2);
 }
