@@ -40,6 +40,7 @@ Json result_json(const TrialResult& result) {
   Json json = {{"valid", to_json(result.verdict)}, {"notes", Json::array()}};
   for (const auto& [topic, note] : result.notes) json["notes"].push_back(note);
   if (!result.passed()) json["why"] = result.why();
+  if (result.status() == TrialResult::Status::inconclusive) json["inconclusive"] = true;
   for (const Explanation& each : result.explanations)
     json["explanations"].push_back(explanation_json(each));
   if (!result.error.empty()) {
