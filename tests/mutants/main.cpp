@@ -113,7 +113,7 @@ std::string explore(const Hunt& hunt) {
                                    glomers::from_ms(hunt.long_fault_ms)};
   const eddy::Exploration found = eddy::explore(test, {.deviations = hunt.deviations});
   if (!found.failure) return "";
-  return eddy::to_string(found.failure->schedule) + ": " + found.failure->anomalies;
+  return eddy::to_string(found.failure->schedule) + ": " + found.failure->signature;
 }
 
 /// One row of the table: a mutant, or the original if its name is empty, in one scenario.

@@ -23,7 +23,7 @@ std::string name_of_error(const Op& op) {
 /// The order of findings. "invalid" and "unknown" stand for all other kinds with that verdict.
 const Strings finding_order = {
     // Wrong replies, from which any anomaly may follow.
-    "data-race", finding_kind::mismatched_reply, malformed_reply, "garbage-read", "never-broadcast",
+    "sanitizer", finding_kind::mismatched_reply, malformed_reply, "garbage-read", "never-broadcast",
     "never-add", "no-writer-of-value", "never-sent",
     // Violations of safety.
     "invalid",

@@ -16,13 +16,9 @@ namespace {
 
 std::string verdict_line(const Exploration& found) {
   const std::uint64_t run = found.run, inconclusive = found.inconclusive;
-  if (found.failure) return labeled_line("fails", "schedule {}: {}", run, found.failure->anomalies);
+  if (found.failure) return labeled_line("fails", "schedule {}: {}", run, found.failure->why);
   if (found.interrupted) return labeled_line("interrupted", "after {} schedules; none failed", run);
-  if (found.levels[0].inconclusive > 0)
-    return labeled_line("unknown",
-                        "some type of operation never succeeded, even in the regular schedule");
-  if (found.verdict == Verdict::unknown)
-    return labeled_line("unknown", "{} of {} schedules were inconclusive", inconclusive, run);
+  if (found.verdict == Verdict::unknown) return labeled_line("unknown", found.why_unknown);
   if (inconclusive == 0) return labeled_line("passes", "all {} schedules", run);
   return labeled_line("passes", "{} of {} schedules; the others were inconclusive",
                       run - inconclusive, run);
@@ -77,7 +73,7 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
               << std::flush;
     const FailingSchedule smallest = with_fewer_operations(*found.failure, options);
     progress.clear();
-    show_schedule(smallest.test, smallest.schedule, store);
+    if (show_schedule(smallest.test, smallest.schedule, store) == exit_unknown) return exit_unknown;
   }
   return exit_status_of(found);
 }

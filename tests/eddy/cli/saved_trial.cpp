@@ -65,6 +65,7 @@ class SavedTrial {
 
   /// Prints and saves the results, and shrinks a failure. Returns the exit status.
   int finish() {
+    options_.before_verdict(trial_.result);
     std::cout << format_trial(trial_) << std::flush;
     save();
     const bool is_shrunk = !options_.no_shrink && can_shrink(trial_) && try_shrinking();

@@ -33,29 +33,25 @@ std::string coverage_lines(const SeedSearchResult& results, const Test& base) {
   return text;
 }
 
-/// Counts the seeds of a sweep or of fuzzing, and lists their failures or their coverage.
+/// Lists the failures or the coverage of a sweep or of fuzzing, and its notes.
 std::string format_seeds(const SeedSearchResult& results, const Test& base) {
   constexpr std::size_t max_listed_failures = 20;
-  std::string text =
-      labeled_line("tests", "{} passed, {} inconclusive, {} failed (first seed: {}{})",
-                   results.passed, results.inconclusive.size(), results.failed.size(),
-                   base.options.seed, results.interrupted ? "; interrupted" : "");
+  std::string text;
   if (results.failed.empty() && results.passed > 0) text += coverage_lines(results, base);
+  std::size_t listed = 0;
+  for (const auto& [seed, cause] : results.failed)
+    if (++listed <= max_listed_failures) text += labeled_line("failed", "seed {}: {}", seed, cause);
   if (!results.inconclusive.empty())
     text += labeled_line("note", "too few operations succeeded in the inconclusive seeds: {}",
                          abbreviate(join(results.inconclusive, ", ")));
   text += note_lines(results.notes);
-  std::size_t listed = 0;
-  for (const auto& [seed, cause] : results.failed)
-    if (++listed <= max_listed_failures) text += labeled_line("failed", "seed {}: {}", seed, cause);
   if (!results.unfinished.empty())
     text += labeled_line("unfinished",
                          "seed {}: still running long after --time. To run one to its end, replace "
                          "--time with --seed {} --seeds 1",
                          join(results.unfinished, ", "), *results.unfinished.begin());
   else if (results.verdict == Verdict::unknown && !results.interrupted)
-    text += labeled_line(
-        "verdict", "unknown: too many tests were inconclusive. Choose fewer faults with --nemesis");
+    text += labeled_line("verdict", "unknown: " + results.why_unknown);
   return text;
 }
 
@@ -71,23 +67,34 @@ std::vector<Flag> common_flags(SeedLimits& limits, SaveOptions& save) {
 }
 
 /// Runs a sweep or fuzzes, and shows the first seed that fails. Returns the exit status.
-int run_seeds(const SeedTests& tests, const SeedLimits& limits, const SaveOptions& save) {
-  const SeedSearchResult results = search_seeds(tests, limits, ProgressLine().callback());
-  std::cout << format_seeds(results, tests.base);
-  const int status = exit_status_of(results);
-  if (status != exit_invalid) return status;
+int run_seeds(const SeedTests& tests, const SeedLimits& limits, SaveOptions save) {
+  SeedSearchResult results = search_seeds(tests, limits, ProgressLine().callback());
+  std::cout << labeled_line("tests", "{} passed, {} inconclusive, {} failed (first seed: {}{})",
+                            results.passed, results.inconclusive.size(), results.failed.size(),
+                            tests.base.options.seed, results.interrupted ? "; interrupted" : "")
+            << std::flush;
+  if (exit_status_of(results) != exit_invalid) {
+    std::cout << format_seeds(results, tests.base);
+    return exit_status_of(results);
+  }
 
   const std::uint64_t seed = results.failed.begin()->first;
-  std::cout << "\nseed " << seed << ":" << std::endl;
   Test test = tests.test_for_seed(seed);
   if (results.failed_when_traced.contains(seed)) {
     test = with_tracing(test);
-    std::cout << labeled_line("note", "this test failed only with --trace");
+    results.notes["traced"] = fmt::format("seed {} failed only with --trace", seed);
   }
-  if (run_and_show(test, save) == exit_valid)
-    std::cout << labeled_line(
-        "note", "this seed failed before, so the program depends on something besides the seed");
-  return status;
+  // Running the test again records its messages, which may reveal the cause.
+  save.before_verdict = [&](const TrialResult& result) {
+    if (result.passed())
+      results.notes["unrepeatable"] =
+          "the seed passes now, so the program depends on something besides the seed";
+    else if (result.status() == TrialResult::Status::failed)
+      results.failed[seed] = result.why();
+    std::cout << format_seeds(results, tests.base) << "\nseed " << seed << ":\n";
+  };
+  const bool is_unknown = run_and_show(test, save) == exit_unknown;
+  return is_unknown && results.failed.size() == 1 ? exit_unknown : exit_invalid;
 }
 
 /// Appends the non-blank lines of a file to `names`.
@@ -217,7 +224,8 @@ int fuzz_command(Arguments args) {
     options.consistency_models = {declared.empty() ? base.spec->default_model : declared};
 
   catch_interrupts();
-  return run_seeds({resolve(options), SearchKind::fuzz, node_count}, limits, save);
+  return run_seeds({resolve(options), SearchKind::fuzz, node_count, given.contains("nemesis")},
+                   limits, save);
 }
 
 }  // namespace eddy

@@ -112,6 +112,14 @@ bool Cluster::all_are_up() const {
   });
 }
 
+Violations Cluster::violations() const {
+  Violations all = violations_;
+  for (const auto& [id, member] : members_)
+    if (const std::string report = member.host->log().sanitizer_report(); !report.empty())
+      all.sanitizer_reports[id] = report;
+  return all;
+}
+
 Strings Cluster::notes() const {
   Strings notes;
   std::set<std::string> seen;  // all nodes run the same program, so skip repeats

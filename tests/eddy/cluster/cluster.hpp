@@ -28,6 +28,7 @@ struct Violations {
   std::vector<SilencedNode> silenced;
   /// The first message that each node sent with another's `src`. Maelstrom allows this.
   std::map<std::string, Message> spoofed_senders;
+  std::map<std::string, std::string> sanitizer_reports;  ///< by node
 };
 
 /// Starts the nodes, sends `init`, and connects them to the network. The loop's run() throws
@@ -57,7 +58,7 @@ class Cluster {
   Strings survivors() const;
   /// Whether all survivors are alive and have replied to `init`.
   bool all_are_up() const;
-  const Violations& violations() const { return violations_; }
+  Violations violations() const;
   /// Returns warnings about the nodes for the user.
   Strings notes() const;
 

@@ -44,7 +44,7 @@ ProgramInfo probe(const Strings& command) {
     info.has_threads = host.has_threads();
     info.has_files = host.has_files();
   } catch (const NodeFailure& failure) {  // the test will show it
-    if (failure.cause == "exited with status 254")
+    if (failure.cause.starts_with("exited with status 254"))
       throw std::invalid_argument(command[0] +
                                   " rejects its arguments: " + join(host.log().last_lines(), "\n"));
   }

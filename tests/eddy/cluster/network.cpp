@@ -22,7 +22,7 @@ void Network::add(const std::string& id, Role role, OnReceive on_receive) {
 void Network::set_status(const std::string& id, Status status) {
   Receiver& receiver = receivers_.at(id);
   receiver.status = status;
-  receiver.received_in_pause = 0;
+  receiver.bytes_in_pause = receiver.beyond_pipe = 0;
   if (status != Status::crash_stopped) return;
   for (const Envelope& envelope : std::exchange(receiver.backlog, {}))
     report(NetworkEvent::Kind::lost, envelope);
@@ -177,9 +177,12 @@ void Network::hand_over(Receiver& receiver, const Envelope& envelope) {
 void Network::deliver(Receiver& receiver, const Envelope& envelope) {
   if (receiver.status == Status::dead && receiver.backlog.size() < max_backlog)
     return receiver.backlog.push_back(envelope);
-  const bool accepts =
-      receiver.status == Status::up ||
-      (receiver.status == Status::paused && receiver.received_in_pause++ < max_backlog);
+  bool accepts = receiver.status == Status::up;
+  if (receiver.status == Status::paused) {
+    constexpr std::size_t header_bytes = 42;  // {"id":1234,"src":"n0","dest":"n1","body":}
+    receiver.bytes_in_pause += header_bytes + serialized_size(envelope.message->body);
+    accepts = receiver.bytes_in_pause <= pipe_bytes || receiver.beyond_pipe++ <= max_backlog;
+  }
   if (receiver.removed_at || !accepts) return report(NetworkEvent::Kind::lost, envelope);
   if (envelope.kind == Traffic::Kind::client)
     receivers_.at(envelope.message->src).last_latency = loop_.now() - envelope.sent_at;

@@ -102,11 +102,12 @@ class Network {
  public:
   enum class Role { node, service, client };
 
-  /// As in Maelstrom, only the first `max_backlog` messages for a paused or dead node are kept. A
-  /// paused one receives them as usual; for a dead one they wait until deliver_backlog(). All
-  /// messages for a crash-stopped node are lost.
+  /// As in Maelstrom, `max_backlog` messages for a dead node wait until deliver_backlog(). A paused
+  /// node receives those that fit into its input pipe, one whose write blocks, and `max_backlog`
+  /// more. Any others are lost, as are all messages for a crash-stopped node.
   enum class Status { up, paused, dead, crash_stopped };
   static constexpr std::size_t max_backlog = 10;
+  static constexpr std::size_t pipe_bytes = 1 << 16;
 
   /// head_of_line: as in Maelstrom, a receiver dequeues a message and sleeps until it is due,
   /// blocking later arrivals. ideal: messages are delivered in order of due time.
@@ -184,7 +185,8 @@ class Network {
     TimerId wake_up = {};  ///< ideal delivery: when the first message is due
     Status status = Status::up;
     std::vector<Envelope> backlog = {};
-    std::size_t received_in_pause = 0;
+    std::size_t bytes_in_pause = 0;
+    std::size_t beyond_pipe = 0;  ///< messages in this pause that did not fit
     std::optional<Time> removed_at = std::nullopt;
     Time last_latency{0};
     Random send_random{0};  ///< seeded by the last message that it received

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <iostream>
+#include <regex>
 #include <utility>
 
 #include "glomers/node.hpp"
@@ -12,11 +13,48 @@
 namespace eddy {
 namespace {
 
-/// Whether the line is routine logging by Maelstrom's Go library: "2024/01/31 12:00:00 Sent {...".
-bool is_go_library_log(const std::string& line) {
+/// Whether the line is the JVM's note on the options that eddy gives it, or routine logging by
+/// Maelstrom's Go library: "2024/01/31 12:00:00 Sent {...".
+bool is_routine(const std::string& line) {
+  if (line.starts_with("Picked up JAVA_TOOL_OPTIONS")) return true;
   if (line.size() < 8 || line[4] != '/' || line[7] != '/') return false;
   return contains(line, "Received {") || contains(line, "Sent {") ||
          (contains(line, " Node ") && line.ends_with(" initialized"));
+}
+
+bool begins_sanitizer_report(const std::string& line) {
+  return line == "WARNING: DATA RACE" ||
+         (contains(line, "Sanitizer: ") &&
+          (contains(line, "WARNING: ") || contains(line, "ERROR: "))) ||
+         (contains(line, ": runtime error: ") && !contains(line, "panic"));
+}
+
+/// Returns the place in the source that a line of a stack trace names, or "".
+std::string place_in(const std::string& line) {
+  static const std::regex place(R"([\w-]+\.[a-z]+(:|", line )\d+)");
+  const std::string text = abbreviate(line);
+  std::smatch match;
+  return std::regex_search(text, match, place) ? match.str() : "";
+}
+
+/// Returns the index of the line that most likely says why a program ended: the last that looks
+/// like an uncaught error in a common language, or else the very last.
+std::size_t find_error(const std::deque<std::string>& lines) {
+  static const std::regex error(
+      R"(^(\S.*)?((Error|Exception)(:|\)?$)|Exception in thread |panicked at |[Aa]ssertion |)"
+      R"(Sanitizer: )|^(panic|fatal error|error|broken invariant|  what\(\)): )");
+  for (std::size_t i = lines.size(); i-- > 0;)
+    if (std::regex_search(lines[i], error)) return i;
+  return lines.size() - 1;
+}
+
+/// Tells crashes apart, by the error and the nearest place in its stack trace.
+std::string identify_crash(const std::deque<std::string>& lines, std::size_t error) {
+  std::string place;
+  for (std::size_t distance = 0; place.empty() && distance < lines.size(); ++distance)
+    for (const std::size_t i : {error + distance, error - distance})
+      if (place.empty() && i < lines.size()) place = place_in(lines[i]);
+  return without_numbers(lines[error]) + place;
 }
 
 }  // namespace
@@ -44,10 +82,15 @@ void NodeLog::write(std::string_view text) {
     }
     const std::string line = std::exchange(unfinished_, {});
     if (options_.show) std::cerr << fmt::format("{}: {}\n", node_, line);
-    if (is_go_library_log(line)) continue;
+    if (is_routine(line)) continue;
     const std::size_t exception = line.find(glomers::uncaught_exception);
     if (first_exception_.empty() && exception != std::string::npos)
       first_exception_ = line.substr(exception);
+    if (sanitizer_report_.empty() && begins_sanitizer_report(line))
+      sanitizer_report_ = abbreviate(line);
+    if (!sanitizer_report_.empty() && report_place_.empty() && !contains(line, "/runtime/") &&
+        !contains(line, "sanitizer"))
+      report_place_ = place_in(line);
     last_lines_.push_back(line);
     ++lines_since_message_;
     if (lines_since_message_ > max_lines) {
@@ -69,14 +112,23 @@ void NodeHost::fail(const std::string& cause, const std::string& line, FailureKi
   read_log();
   std::deque<std::string> log_lines = log_.last_lines();
   for (std::string& log_line : log_lines) log_line = escape_controls(abbreviate(log_line));
+  std::erase(log_lines, "");
+  const std::size_t error = find_error(log_lines);
   std::string text = cause;
+  const bool quotes_error = !log_lines.empty() && (line.empty() || kind == FailureKind::death);
+  if (quotes_error) {
+    text += "; it wrote to stderr: " + trim(log_lines[error]);
+    if (text.ends_with(':') && error + 1 < log_lines.size()) text += ' ' + log_lines[error + 1];
+  }
   if (!line.empty()) text += "\n  offending output: " + escape_controls(abbreviate(line));
   if (log_lines.empty())
     text += "\n  it wrote no error to stderr";
-  else
-    text += (line.empty() ? "; it wrote to stderr: " : "\n  it wrote to stderr: ") +
-            join(log_lines, "\n    ");
-  throw NodeFailure(id_, text, kind);
+  else if (!quotes_error || log_lines.size() > 1)
+    text += "\n  the end of its log:\n    " + join(log_lines, "\n    ");
+  NodeFailure failure(id_, text, kind);
+  if (kind == FailureKind::death)
+    failure.cause = cause + (log_lines.empty() ? "" : identify_crash(log_lines, error));
+  throw failure;
 }
 
 void NodeHost::fail_exit(int status, const std::string& unfinished_line) {

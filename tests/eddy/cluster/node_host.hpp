@@ -37,7 +37,7 @@ struct NodeFailure : std::runtime_error {
 
   FailureKind kind;
   std::string node;
-  std::string cause;  ///< the text without its details; shrinking preserves it
+  std::string cause;  ///< the text without its details, and which crash it was; shrinking keeps it
 };
 
 /// Appended to the cause of a failure for which Maelstrom does not end the test.
@@ -62,8 +62,13 @@ class NodeLog {
 
   /// Returns the last 20 lines, each truncated to 64 KiB. If the node has written more than that
   /// since its last message, drops lines from the middle: some languages print the error before the
-  /// stack trace, others after it. Omits the routine logging of Maelstrom's Go library.
+  /// stack trace, others after it. Omits routine lines, such as those of Maelstrom's Go library.
   std::deque<std::string> last_lines() const;
+
+  /// Returns the first report of Go's race detector or of a sanitizer, with its place, or "".
+  std::string sanitizer_report() const {
+    return report_place_.empty() ? sanitizer_report_ : sanitizer_report_ + " at " + report_place_;
+  }
 
   /// Returns the first line in which the node library logged an uncaught exception, or "".
   const std::string& first_exception() const { return first_exception_; }
@@ -76,6 +81,8 @@ class NodeLog {
   std::deque<std::string> last_lines_;
   std::size_t lines_since_message_ = 0;
   std::string first_exception_;
+  std::string sanitizer_report_;
+  std::string report_place_;
 };
 
 /// Runs one node.

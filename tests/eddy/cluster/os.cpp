@@ -90,6 +90,33 @@ pid_t spawn(char** words, char** variables, StandardStreams streams, const char*
   _exit(127);
 }
 
+/// Returns the fields that follow the name in a `stat` file of proc(5): " STATE PARENT ...".
+std::string read_stat(const fs::path& process) {
+  std::string stat;
+  std::getline(std::ifstream(process / "stat"), stat);
+  return stat.substr(stat.rfind(')') + 1);
+}
+
+/// Returns nothing on macOS.
+std::set<pid_t> child_processes() {
+  std::set<pid_t> children;
+  siginfo_t info = {};
+  if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) != 0) return children;  // there are none
+  std::error_code ignored;  // processes may exit meanwhile
+  for (fs::directory_iterator it("/proc", ignored), end; it != end; it.increment(ignored)) {
+    const pid_t pid = std::atoi(it->path().filename().c_str());
+    const Strings fields = split(pid > 0 ? read_stat(it->path()) : "", ' ');
+    if (fields.size() > 2 && fields[2] == std::to_string(getpid())) children.insert(pid);
+  }
+  return children;
+}
+
+void adopt_orphans([[maybe_unused]] bool adopts) {
+#ifndef __APPLE__
+  prctl(PR_SET_CHILD_SUBREAPER, adopts);
+#endif
+}
+
 /// Recursively gives the owner full access to directories. Does not follow symbolic links.
 void unlock_directories(const fs::path& path) {
   std::error_code ignored;
@@ -238,9 +265,7 @@ ChildProcess::Activity ChildProcess::activity() const {
   std::error_code ignored;  // threads may exit meanwhile
   for (fs::directory_iterator it("/proc/" + std::to_string(pid_) + "/task", ignored), end;
        it != end; it.increment(ignored)) {
-    std::string stat;  // "ID (NAME) STATE ...": see proc(5)
-    std::getline(std::ifstream(it->path() / "stat"), stat);
-    const std::string state = stat.substr(stat.rfind(')') + 1, 2);
+    const std::string state = read_stat(it->path()).substr(0, 2);
     ++activity.thread_count;
     activity.is_runnable |= state == " R" || state == " D" || state == " t";
   }
@@ -264,6 +289,20 @@ int ChildProcess::terminate(Time grace_period) {
   kill(-pid_, SIGKILL);
   if (lifeline_fd_ >= 0) close(std::exchange(lifeline_fd_, -1));
   return status_.emplace(wait_for_child(pid_));
+}
+
+OrphanKiller::OrphanKiller() : spared_(child_processes()) {
+  adopt_orphans(true);
+}
+
+OrphanKiller::~OrphanKiller() {
+  for (bool has_killed = true; std::exchange(has_killed, false);)  // their children are next
+    for (const pid_t pid : child_processes())
+      if (!spared_.contains(pid) && kill(pid, SIGKILL) == 0) {
+        wait_for_child(pid);
+        has_killed = true;
+      }
+  adopt_orphans(false);
 }
 
 std::string describe_exit(int status) {

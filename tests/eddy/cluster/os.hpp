@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 
@@ -120,6 +121,17 @@ std::string describe_exit(int status);
 
 /// Returns the CPU time that a process has used. Linux only.
 Time cpu_time(pid_t pid);
+
+/// On Linux, adopts the processes whose parents end while this object exists, and then kills them.
+/// A daemon leaves its process group, so it would otherwise outlive its node.
+class OrphanKiller {
+ public:
+  OrphanKiller();
+  ~OrphanKiller();
+
+ private:
+  std::set<pid_t> spared_;  ///< the children that this process already had
+};
 
 /// How long a forked eddy may take to clean up after SIGTERM.
 constexpr Time cleanup_period = std::chrono::seconds(10);

@@ -87,6 +87,9 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
   }
 
   const std::vector<FaultSpan> faults = fault_spans(trial.history);
+  const bool is_silent =
+      std::ranges::count(log.messages(), Traffic::Kind::server, &LoggedMessage::traffic) ==
+      0;           // the finding says so already
   Cause fallback;  // used unless a crash or a lost message explains the loss
   for (const std::string& node : nodes) {
     bool is_crash_stopped = false;
@@ -111,7 +114,7 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
       if (!cause.message->lost.empty()) return cause;
       if (!fallback.message) fallback = cause;
     }
-    if (fallback.text.empty())
+    if (fallback.text.empty() && !is_silent)
       fallback.text =
           fmt::format("{} lacks value {}, and no message to it contained that value.", node, text);
   }

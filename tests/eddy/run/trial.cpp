@@ -65,6 +65,9 @@ ChecksByName check_nodes_and_messages(const Trial& trial) {
   ChecksByName checks = {{availability_check, check_availability(trial)}};
   for (const auto& [node, time, reason] : trial.violations.silenced)
     checks["late-replies"].add_strict_only(finding_kind::silenced, about_node(node, reason));
+  for (const auto& [node, report] : trial.violations.sanitizer_reports)
+    checks["sanitizers"].add_strict_only(
+        "sanitizer", about_node(node, "logged " + report + "; its log has the details."));
   CheckResult& spoofed_senders = checks["spoofed-senders"];
   for (const auto& [node, first] : trial.violations.spoofed_senders) {
     const std::string text = "sent a message with a spoofed `src`: " + abbreviate(dump_json(first));
@@ -181,11 +184,18 @@ std::string TrialResult::why() const {
   return format_explanation(explanations.front()).front();
 }
 
+std::string TrialResult::signature() const {
+  if (node_failure) return node_failure->cause;
+  if (explanations.empty()) return "";
+  const Explanation& first = explanations.front();
+  // The anomalies of a custom workload need not have names.
+  return first.kind + ' ' +
+         (first.kind == "wrong" ? without_numbers(first.sentence.text) : first_anomaly());
+}
+
 bool TrialResult::fails_like(const TrialResult& other) const {
   if (anomalies().contains(stats_check) && !other.anomalies().contains(stats_check)) return false;
-  if (node_failure && other.node_failure) return node_failure->cause == other.node_failure->cause;
-  return verdict == other.verdict && first_anomaly() == other.first_anomaly() &&
-         (explanations.empty() || explanations[0].kind == other.explanations.at(0).kind);
+  return verdict == other.verdict && signature() == other.signature();
 }
 
 std::vector<const Op*> main_invocations(const Trial& trial) {

@@ -32,7 +32,9 @@ struct TrialResult : HistoryResult {
   Status status() const;
   /// Returns one line: the error, or the first explanation.
   std::string why() const;
-  /// Whether the other trial has the same verdict, and the same first finding or node failure.
+  /// Identifies the first finding, or the node's failure, without the details that vary.
+  std::string signature() const;
+  /// Whether the other trial has the same verdict and the same signature.
   /// This one may have further anomalies, since one bug often causes several. The exception is
   /// `stats` (no operation of some type succeeded), which merely removing operations can cause.
   bool fails_like(const TrialResult& other) const;

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "tests/eddy/check/results.hpp"
+#include "tests/eddy/run/trial.hpp"
 
 // Types shared by sweeps, fuzzing and exploration. A search runs many trials, and is invalid if one
 // of them fails. It is valid only if few were inconclusive (see TrialResult::status()).
@@ -26,7 +26,9 @@ inline bool is_conclusive(SearchKind kind, std::uint64_t passed, std::uint64_t i
 struct SearchResult {
   Verdict verdict = Verdict::valid;  ///< of the trials that have run
   bool interrupted = false;
-  Notes notes;  ///< of the trials that passed, and about the search itself
+  std::string why_unknown;  ///< with that verdict: the reason, and what to do
+  FaultCounts faults;       ///< those that had an effect
+  Notes notes;              ///< of the trials that passed, and about the search itself
 };
 
 /// Receives a line that describes a search's progress.

@@ -73,7 +73,7 @@ void add_seed(SeedSearchResult seed, SeedSearchResult& total) {
 }
 
 /// Sets the verdict and completes the notes.
-void conclude(const SeedTests& tests, SeedSearchResult& results) {
+void conclude(const SeedTests& tests, const SeedLimits& limits, SeedSearchResult& results) {
   const bool is_sweep = tests.kind == SearchKind::sweep;
   const bool notes_faults = is_sweep && results.passed > 0;
   note_idle_faults(notes_faults ? tests.base.options.possible_faults() : FaultKinds(),
@@ -87,8 +87,27 @@ void conclude(const SeedTests& tests, SeedSearchResult& results) {
           "clients (--concurrency 20n), shorter faults (--nemesis-interval), or a longer test.";
     results.inconclusive.clear();
   }
-  if (!is_enough || !results.unfinished.empty()) results.verdict = Verdict::unknown;
-  if (!results.failed.empty()) results.verdict = Verdict::invalid;
+  if (!results.failed.empty()) {
+    results.verdict = Verdict::invalid;
+    return;
+  }
+  if (!is_enough)
+    results.why_unknown = "too many tests were inconclusive. Choose fewer faults with --nemesis";
+  else if (tests.needs_faults && results.faults.empty())
+    results.why_unknown = fmt::format(
+        "inconclusive, because --nemesis {} had no effect on these nodes. Choose other faults",
+        join(fault_names(tests.base.options.faults), ","));
+  if (!results.why_unknown.empty() || !results.unfinished.empty())
+    results.verdict = Verdict::unknown;
+
+  constexpr std::uint64_t few_tests = 30;
+  const std::uint64_t count = results.passed + results.inconclusive.size();
+  if (0 < count && count < std::min(few_tests, limits.seeds) && limits.time_s > 0 &&
+      !results.interrupted)
+    results.notes["few-tests"] = fmt::format(
+        "only {} test{} fitted into the time, which shows little. Run longer, with --seeds 100 "
+        "instead of --time",
+        count, count == 1 ? "" : "s");
 }
 
 template <class T>
@@ -160,7 +179,7 @@ SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
     results.interrupted = true;
   } catch (const OutOfTime&) {
   }
-  conclude(tests, results);
+  conclude(tests, limits, results);
   return results;
 }
 

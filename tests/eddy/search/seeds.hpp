@@ -18,7 +18,8 @@ struct SeedTests {
   /// Holds the first seed. Fuzzing uses its workload and program, and chooses among its faults.
   Test base;
   SearchKind kind = SearchKind::sweep;
-  int node_count = 0;  ///< for fuzzing; if 0, each test picks its own
+  int node_count = 0;         ///< for fuzzing; if 0, each test picks its own
+  bool needs_faults = false;  ///< the search is inconclusive unless one of its faults has an effect
 
   /// Returns the test for a seed. For fuzzing it has a random cluster, load, latency and faults.
   Test test_for_seed(std::uint64_t seed) const;
@@ -44,7 +45,6 @@ struct SeedSearchResult : SearchResult {
   // Coverage of the seeds that passed.
   double load_s = 0;  ///< in virtual time
   std::uint64_t operation_count = 0;
-  FaultCounts faults;
 };
 
 /// Runs the tests of consecutive seeds in parallel, in virtual time. If a sweep has too many

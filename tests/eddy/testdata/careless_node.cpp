@@ -58,6 +58,11 @@ void err_in_handler(const std::string& how, Node& node) {
     for (;;) usleep(1000);
   }
   if (how == "late-file") std::ofstream("state") << "never synced";
+  if (how == "two-invariants") {  // the second breaks only in a cluster that the user never runs
+    static int count = 0;
+    ensure(++count < 4, "log: invariant 1");
+    ensure(node.ids().size() > 1, "log: invariant 2");
+  }
   if (how == "abort") std::abort();
   if (how == "overflow")
     node.log(std::to_string(std::make_unique<char[]>(1).get()[node.index() + 1]));

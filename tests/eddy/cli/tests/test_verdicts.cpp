@@ -1,9 +1,12 @@
 // All commands reach the same verdict, and its first line names the cause. The nodes in
 // testdata/verdicts imitate mistakes and habits of published solutions.
 
+#include <set>
+
 #include "tests/catch.hpp"
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
+#include "tests/eddy/cluster/tests/test_process_lives.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 using namespace eddy;
@@ -80,7 +83,7 @@ TEST_CASE("every command gives a node the same verdict, for the same reason") {
     CHECK(split(eddy.output(), '\n').at(0) == verdict);
     eddy.write("table", "part | -w echo" + test);
     expect(status, "suite --simulate table");
-    const int of_search = std::min(status, 1);
+    const int of_search = status == 255 ? 1 : status;
     expect(of_search, simulate_seed_1 + "--seeds 2 --no-shrink" + test);
     expect(of_search, fuzz_seed_1 + "--seeds 3 --no-shrink" + node);
     expect(of_search, "explore --strict --deviations 0 --operations 30" + node);
@@ -136,6 +139,90 @@ TEST_CASE("an option of eddy's own is refused if it can have no effect") {
     eddy.expect(254, simulate_seed_1 + options);
   eddy.expect(254, "explore -w broadcast --nemesis loss --crash-tolerance durable");
 }
+
+TEST_CASE("what was not tested is not called tested") {
+  VerdictRunner eddy;
+  const std::string naive =
+      " -w broadcast --bin " BUILD "/broadcast/naive_broadcast --nemesis services";
+  eddy.expect(2, fuzz_seed_1 + "--seeds 5" + naive);
+  eddy.expect_line("verdict", "--nemesis services had no effect");
+  eddy.expect(0, simulate_seed_1 + "--time-limit 2" + naive);
+  eddy.expect_line("note", "--nemesis services did nothing");
+  eddy.expect(0, "explore -w echo --nemesis loss --bin " BUILD "/echo/echo");
+  eddy.expect_line("note", "--nemesis loss did nothing");
+
+  eddy.expect(0, fuzz_seed_1 + "-w echo --time 0.001");
+  eddy.expect_output("only 1 test fitted into the time");
+  eddy.expect(0, fuzz_seed_1 + "-w echo --time 1000 --seeds 2");
+  CHECK_FALSE(contains(eddy.output(), "fitted"));
+}
+
+TEST_CASE("the report of a race detector fails a strict test") {
+  VerdictRunner eddy;
+  const std::string test =
+      "test -w echo --node-count 1 --time-limit 0.5" + bin("echo_slips.py") + "race";
+  eddy.expect(0, test);
+  eddy.expect_output("--strict would fail this test: sanitizer");
+  eddy.expect(1, test + " --strict");
+  eddy.expect_line("why", "n0 logged WARNING: DATA RACE");
+}
+
+TEST_CASE("shrinking keeps the crash or the invariant that it started with") {
+  VerdictRunner eddy;
+  eddy.expect(1, fuzz_seed_1 + "--seeds 3 -w echo --node-count 3 --bin " CARELESS_NODE
+                               " -- two-invariants");
+  for (const char* label : {"failed", "smallest"}) eddy.expect_line(label, "invariant 1");
+  if (!can_run_python_in_virtual_time()) return;
+  eddy.expect(255, simulate_seed_1 + "-w echo --node-count 2 --time-limit 2" +
+                       bin("echo_slips.py") + "two_crashes");
+  for (const char* label : {"error", "smallest"}) eddy.expect_line(label, "KeyError: 'typo'");
+}
+
+TEST_CASE("a value that the naive broadcast loses shrinks to one operation") {
+  VerdictRunner eddy;
+  for (const char* seed : {"100", "400", "700", "1200"}) {
+    eddy.expect(
+        1, "fuzz --jobs 1 -w broadcast --bin " BUILD "/broadcast/naive_broadcast --seed "s + seed);
+    eddy.expect_line("failed", "never received value");  // only the messages show that
+    const Strings lines = split(eddy.text_of("store/latest/smallest/history.jsonl"), '\n');
+    CHECK(std::ranges::count_if(lines, [](const std::string& line) {
+            return contains(line, "invoke") && !contains(line, "final");
+          }) == 1);
+  }
+}
+
+TEST_CASE("messages that go back and forth without end are named, and the test ends") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  eddy.expect(
+      0, simulate_seed_1 + "-w broadcast --node-count 2 --time-limit 5" + bin("endless_ack.py"));
+  eddy.expect_line("note", "`seen` goes back and forth");
+  CHECK(Json::parse(eddy.text_of("store/latest/results.json"))["net"]["servers"]["msg-count"] <
+        30'000);
+}
+
+TEST_CASE("closing a socket wakes its peer at a time that the seed decides") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  std::set<std::string> runs;
+  for (int i = 0; i < 3; ++i) {
+    eddy.expect(0, simulate_seed_1 + "-w echo --node-count 1 --rate 20 --time-limit 1" +
+                       bin("closes_sockets.py"));
+    runs.insert(eddy.text_of("store/latest/node-logs/n0.log") +
+                eddy.text_of("store/latest/history.jsonl"));
+  }
+  CHECK(runs.size() == 1);
+}
+
+#ifdef __linux__
+TEST_CASE("a daemon that a node starts ends with the test") {
+  VerdictRunner eddy;
+  const std::string marker = "daemon-" + std::to_string(getpid());
+  eddy.expect(0, "test -w echo --node-count 1 --time-limit 0.5" + bin("echo_slips.py") + "daemon " +
+                     marker);
+  CHECK_FALSE(process_lives(marker));
+}
+#endif
 
 TEST_CASE("words that are not options go to the node, as in Maelstrom") {
   VerdictRunner eddy;

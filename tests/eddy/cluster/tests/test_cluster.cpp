@@ -142,19 +142,21 @@ TEST_CASE("a dead node can be started again, and receives its backlog after init
                                               "n1 gets hello"});
 }
 
-TEST_CASE("ten messages wait for a dead or paused node, and none for a crashed one") {
+TEST_CASE(
+    "ten messages wait for a dead node, a pipe more for a paused one, and none for a crashed one") {
   const auto received = [](auto stop, auto start) {
     TwoNodes nodes;
     nodes.run_for(1s);
     (nodes.cluster.*stop)("n1");
-    for (int i = 0; i < 15; ++i) nodes.network.send({"n0", "n1", {{"type", "old"}}});
+    const Json body = {{"type", "old"}, {"text", std::string(4000, 'x')}};  // 16 fit into a pipe
+    for (int i = 0; i < 30; ++i) nodes.network.send({"n0", "n1", body});
     nodes.run_for(1s);
     (nodes.cluster.*start)("n1");
     nodes.run_for(1s);
     return std::ranges::count(nodes.log, "n1 gets old");
   };
   CHECK(received(&Cluster::kill, &Cluster::restart) == 10);
-  CHECK(received(&Cluster::pause, &Cluster::resume) == 10);
+  CHECK(received(&Cluster::pause, &Cluster::resume) == 16 + 11);
   CHECK(received(&Cluster::crash_stop, &Cluster::restart) == 0);
 }
 
@@ -301,4 +303,74 @@ TEST_CASE("a node's last words omit only the routine logging of the Go library")
   NodeLog node_log("n0", {});
   node_log.write("2024/01/31 12:00:00 Received {c0 n0}\nReceived {}, expected init\n");
   CHECK(node_log.last_lines() == std::deque<std::string>{"Received {}, expected init"});
+}
+
+namespace {
+
+/// A node that has written this to its log.
+struct LoggingHost : FakeHost {
+  explicit LoggingHost(const std::string& log) : FakeHost("n0", true, nullptr, events) {
+    log_.write(log);
+  }
+
+  NodeFailure crash() try {
+    fail("exited", "", FailureKind::death);
+  } catch (const NodeFailure& failure) {
+    return failure;
+  }
+
+  static inline Strings events;
+};
+
+}  // namespace
+
+TEST_CASE("the first line of a crash quotes the error, in any language") {
+  const std::string before = "Picked up JAVA_TOOL_OPTIONS: -Xss1m\ngot a request\n";
+  for (const auto& [log, error] : std::vector<std::pair<std::string, std::string>>{
+           {"Traceback (most recent call last):\n  File \"a.py\", line 9\n    raise "
+            "ValueError(x)\nKeyError: 'x'\n",
+            "KeyError: 'x'"},
+           {"panic: runtime error: index out of range\n\ngoroutine 1 "
+            "[running]:\nmain.handleError()\n\t/a.go:9\n",
+            "panic: runtime error: index out of range"},
+           {"Exception in thread \"main\" java.lang.NullPointerException\n\tat A.main(A.java:9)\n",
+            "java.lang.NullPointerException"},
+           {"thread 'main' panicked at src/a.rs:9:5:\nno such peer\nnote: run with a backtrace\n",
+            "src/a.rs:9:5: no such peer"},
+           {"/a.js:9\n  x.y\n  ^\n\nTypeError: x is null\n    at f (/a.js:9:3)\n\nNode.js v18\n",
+            "TypeError: x is null"},
+           {"a.rb:9:in `f': no such peer (RuntimeError)\n\tfrom a.rb:12\n",
+            "no such peer (RuntimeError)"},
+           {"terminate called after throwing an instance of 'std::out_of_range'\n  what():  "
+            "map::at\n",
+            "what():  map::at"},
+           {"broken invariant: there is a leader\n", "broken invariant: there is a leader"},
+           {"giving up\n", "giving up"}}) {
+    const std::string first_line = split(LoggingHost(before + log).crash().what(), '\n').at(0);
+    CAPTURE(first_line);
+    CHECK(first_line.ends_with(error));
+  }
+  CHECK_FALSE(contains(LoggingHost(before).crash().what(), "JAVA_TOOL_OPTIONS"));
+}
+
+TEST_CASE("crashes are the same if they differ only in their values") {
+  const auto cause = [](const std::string& error, int line) {
+    return LoggingHost(fmt::format("panic: {}\nmain.f()\n\t/a.go:{} +0x1d\n", error, line))
+        .crash()
+        .cause;
+  };
+  CHECK(cause("index 3 out of range", 9) == cause("index 12 out of range", 9));
+  CHECK(cause("index 3 out of range", 9) != cause("index 3 out of range", 10));
+  CHECK(cause("index 3 out of range", 9) != cause("nil map", 9));
+}
+
+TEST_CASE("a log's first report of a race detector or a sanitizer is kept, with its place") {
+  const auto report = [](const std::string& log) {
+    return LoggingHost(log).log().sanitizer_report();
+  };
+  CHECK(report("WARNING: DATA RACE\n  runtime.mapassign()\n  /go/runtime/map.go:93\n  /a.go:9\n  "
+               "/a.go:7\n") == "WARNING: DATA RACE at a.go:9");
+  CHECK(contains(report("WARNING: ThreadSanitizer: data race (pid=7)\n"), "data race"));
+  CHECK(contains(report("a.cpp:9:5: runtime error: signed integer overflow\n"), "overflow"));
+  CHECK(report("recovered from panic: runtime error: nil map\nno DATA RACE here\n") == "");
 }

@@ -45,7 +45,8 @@ inline const Syscalls other_stopping_calls = {
     clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer, SYS_alarm,
     SYS_timer_settime,
     // may block, or wake another thread
-    SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group};
+    SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group, SYS_close,
+    SYS_dup2, SYS_dup3, SYS_shutdown, SYS_epoll_ctl};
 
 /// Call in a forked process that is already traced. Some calls stop it only if `has_disk`.
 inline void install_syscall_filter(bool has_disk) {
@@ -73,10 +74,7 @@ inline void install_syscall_filter(bool has_disk) {
   for (const Syscalls& calls : {other_stopping_calls, polling_calls, receiving_calls, sending_calls,
                                 signalling_calls, file_changing_calls})
     for (const auto call : calls) end_if(BPF_JEQ, call, SECCOMP_RET_TRACE);
-  // These may make standard input another file, or change whether reading it waits.
-  end_if_argument(SYS_close, 0, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_dup2, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
-  end_if_argument(SYS_dup3, 1, BPF_JEQ, STDIN_FILENO, SECCOMP_RET_TRACE);
+  // These may change whether reading standard input waits.
   end_if_argument(SYS_fcntl, 1, BPF_JEQ, F_SETFL, SECCOMP_RET_TRACE);
   end_if_argument(SYS_ioctl, 1, BPF_JEQ, FIONBIO, SECCOMP_RET_TRACE);
   // These wait for a lock, or limit later waits.

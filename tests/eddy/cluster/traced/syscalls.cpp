@@ -3,6 +3,7 @@
 #include <limits.h>
 #include <linux/futex.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 
@@ -176,6 +177,23 @@ void sync_mappings(const TracedThread& thread, Disk& disk, std::uint64_t from, s
   }
 }
 
+/// Whether the thread's call is a sync that fails, because its descriptor is not open for I/O.
+bool syncs_bad_descriptor(const TracedThread& thread) {
+  const std::uint64_t call = thread.call();
+  if (call != SYS_fsync && call != SYS_fdatasync && call != SYS_syncfs) return false;
+  return ProcFile(thread.tid, "fdinfo/" + std::to_string(thread.arg(0)))
+             .number("flags", 8, O_PATH) &
+         O_PATH;
+}
+
+/// Whether the descriptor is on the file system of the node's directory.
+bool is_on_disk(const TracedThread& thread, std::uint64_t fd) {
+  struct stat file = {}, disk = {};
+  stat(fd_path(thread.tid, fd).c_str(), &file);
+  stat(proc_path(thread.tid, "root" + thread.node.working_directory).c_str(), &disk);
+  return file.st_dev == disk.st_dev;
+}
+
 /// Records the effect of the thread's system call, which has returned, on its node's disk.
 void update_disk(const TracedThread& thread, bool changes_file) {
   thread.node.use_disk([&](Disk& disk) {
@@ -185,7 +203,7 @@ void update_disk(const TracedThread& thread, bool changes_file) {
       const std::string file = fd_path(thread.tid, thread.arg(0));
       disk.sync(file);
       if (std::filesystem::is_directory(file)) thread.node.on_directory_synced();
-    } else if (call == SYS_sync || call == SYS_syncfs) {
+    } else if (call == SYS_sync || (call == SYS_syncfs && is_on_disk(thread, thread.arg(0)))) {
       disk.sync_all();
       thread.node.on_directory_synced();
     } else if (call == SYS_msync && thread.arg(2) & MS_SYNC) {
@@ -194,6 +212,14 @@ void update_disk(const TracedThread& thread, bool changes_file) {
       disk.record_truncation();
     }
   });
+}
+
+/// Calls on other files take no time, because their number depends on the machine
+/// (/proc/self/mountinfo) and on earlier runs (Python's __pycache__). Returns true.
+bool run_free_call(TracedThread& thread) {
+  const Time delay = thread.pacing.count_free_call();
+  delay == Time(0) ? thread.keep_running() : thread.make_ready(delay);
+  return true;
 }
 
 }  // namespace
@@ -218,13 +244,14 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
       if (thread.arg(1) == F_SETLKW || thread.arg(1) == F_OFD_SETLKW) break;
       [[fallthrough]];
     case SYS_ioctl:
-      if (thread.arg(0) != STDIN_FILENO) return thread.make_ready();
-      [[fallthrough]];
+      if (thread.arg(0) == STDIN_FILENO) node.on_input_replaced(thread.pid);
+      return thread.make_ready();
     case SYS_close:
     case SYS_dup2:
-    case SYS_dup3:
-      node.on_input_replaced(thread.pid);
-      return thread.make_ready();
+    case SYS_dup3:  // closing a socket, a pipe or a locked file may wake another thread
+      if (thread.arg(thread.call() == SYS_close ? 0 : 1) == STDIN_FILENO)
+        node.on_input_replaced(thread.pid);
+      break;
     case SYS_setsockopt:
       if (thread.arg(1) != SOL_SOCKET) return thread.make_ready();
       socket_timeouts_[{file_of(thread.tid, thread.arg(0)), thread.arg(2)}] =
@@ -271,6 +298,13 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
 bool SyscallEmulator::begin_file_call(TracedThread& thread) {
   TracedNode& node = thread.node;
   const std::uint64_t call = thread.call();
+  if (call == SYS_close && thread.arg(0) != STDIN_FILENO) {
+    // Closing a file outside the node's directory wakes nobody, and is free like reading it.
+    const std::string file = file_of(thread.tid, thread.arg(0));
+    if (file.starts_with(node.working_directory) || !(file.empty() || file.starts_with('/')))
+      return false;
+    return run_free_call(thread);
+  }
   const std::optional<std::uint64_t> changed = changed_fd(thread);
   if (!changed && call != SYS_read) return false;
   const std::uint64_t fd = changed.value_or(thread.arg(0));
@@ -297,11 +331,7 @@ bool SyscallEmulator::begin_file_call(TracedThread& thread) {
                   "wrote to " + escape_controls(file) + ", outside its directory: " +
                       (node.has_disk() ? "power failures do not affect that file, and " : "") +
                       "other nodes and seeds see the same file");
-  // These calls are free, because their number depends on the machine (/proc/self/mountinfo) and on
-  // earlier runs (Python's __pycache__).
-  const Time delay = thread.pacing.count_free_call();
-  delay == Time(0) ? thread.keep_running() : thread.make_ready(delay);
-  return true;
+  return run_free_call(thread);
 }
 
 /// Lets the kernel run the call. The kernel would measure a timeout in real time, so this removes
@@ -365,6 +395,7 @@ void SyscallEmulator::time_out(TracedThread& thread) {
     calls_[thread.tid].has_timed_out = true;
     return;
   }
+  if (syncs_bad_descriptor(thread)) return thread.complete_call(-EBADF);
   update_disk(thread, /*changes_file=*/false);  // a sync takes effect when it returns
   thread.complete_call(thread.call() == SYS_futex ? -ETIMEDOUT : 0);
 }

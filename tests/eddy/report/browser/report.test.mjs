@@ -45,6 +45,8 @@ for (const report of readdirSync(REPORTS).sort())
         valid === true ? /✓ valid/ : valid === false ? /✗ invalid/ : /unknown/);
     await saveScreenshot(page, report);
     if (valid !== false) return;
+    const why = await page.evaluate(() => eddyReport.trial.results.why);
+    assert.equal(await page.locator(".verdict .line").first().textContent(), why);
     await showFirstFinding(page);
     await saveScreenshot(page, `${report}-finding`);
     assert.ok(await page.evaluate(() => {
@@ -142,8 +144,20 @@ testReport("lin-kv-invalid", "the linearization ends at the illegal operation", 
     assert.ok(op.t0 <= time && time <= op.t1 && (i === 0 || time > path[i - 1].time)));
 });
 
+testReport("broadcast-invalid", "links to the smallest test, which has no charts", async (page) => {
+  await page.waitForSelector(".charts figure");
+  await page.click(".verdict a");
+  await page.waitForSelector("html[data-ready=yes]");
+  assert.match(page.url(), /smallest/);
+  assert.equal(await page.locator(".charts").count(), 0);
+});
+
+testReport("long-integers", "includes the nodes' logs", async (page) => {
+  assert.match(await page.locator("details", {hasText: "n0.log"}).textContent(), /<b>started/);
+});
+
 testReport("long-integers", "shows Maelstrom's verdict and exact integers", async (page) => {
-  assert.match(await page.textContent(".verdict"), /own verdict: ✗ invalid/);
+  assert.match(await page.textContent(".verdict"), /✗ invalid.*judged by Maelstrom/);
   await follow(page, "9007199254740993");
   assert.match(await page.textContent("#panel"), /9007199254740993/);
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import {test} from "node:test";
 import {gzipSync} from "node:zlib";
 import {loadData, parseJson} from "../page/load.js";
-import {formatClient} from "../page/text.js";
+import {formatBody, formatClient} from "../page/text.js";
 import {TimeScale, View, collapseIdleTime} from "../page/time.js";
 import {buildTrial} from "../page/trial.js";
 
@@ -56,26 +56,19 @@ test("ticks are spaced apart and labeled with their exact times", () => {
   }
 });
 
-/**
- * Returns the clients that the page shows for worker 0 of 6, which times out as process 0 and
- * continues as process 6. `senders` are the sources of its two requests, if they were recorded.
- */
-function clientsAroundTimeout(senders) {
-  const history = [[0, "invoke"], [0, "info"], [6, "invoke"], [6, "ok"]].map(
-      ([process, type], index) => ({index, process, type, f: "read", time: index * 1e6}));
-  const messageLines = senders.map((src, i) => JSON.stringify(
-      {sent_us: 2000 * i, message: {src, dest: "n0", body: {type: "read", msg_id: i}}}));
+test("an operation has the client and the node that the history names, or else Maelstrom's", () => {
+  const history = [{process: 0, client: "c10", node: "n2"}, {process: 7}].map(
+      (event, index) => ({...event, index, type: "invoke", f: "read", time: index}));
   const results = {options: {"node-count": 3, "concurrency": 6}};
-  return buildTrial({results, history, messageLines, faults: []}).ops.map(formatClient);
-}
-
-test("an operation's client is the sender of its request", () => {
-  assert.deepEqual(clientsAroundTimeout(["c1", "c1"]), ["c1 of n0", "c1 of n0"]);
-  assert.deepEqual(clientsAroundTimeout(["c1", "c10"]), ["c1 of n0", "c10 of n0"]);
+  const {ops} = buildTrial({results, history, messageLines: [], faults: []});
+  assert.deepEqual(ops.map(formatClient), ["c10 of n2", "process 7 of n1"]);
 });
 
-test("without messages, an operation's client is derived from its process", () => {
-  assert.deepEqual(clientsAroundTimeout([]), ["c1 of n0", "c10 of n0"]);
+test("a message is labelled with its values", () => {
+  const cas = {create_if_not_exists: true, from: 3, key: "sum", msg_id: 1, to: 5, type: "cas"};
+  assert.equal(formatBody(cas), 'cas "sum": 3 → 5');
+  assert.equal(formatBody({key: 7, type: "write", value: 5}), "write 7 = 5");
+  assert.equal(formatBody({in_reply_to: 1, type: "cas_ok"}), "cas_ok");
 });
 
 const skip = !JSON.rawJSON && "this version of Node.js lacks JSON.rawJSON";

@@ -13,7 +13,7 @@ namespace eddy {
 // The pool's processes send their results as JSON.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ChoicePoint, number, state, offered)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DriverLog, events, choice_points)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredTrial, status, is_pruned, anomalies, notes, log)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ExploredTrial, status, is_pruned, why, signature, notes, log)
 
 namespace {
 
@@ -50,12 +50,15 @@ void run_levels(const ExploredTest& test, const ExploreOptions& options, Explora
       };
       const auto on_result = [&](std::uint64_t, const JobResult& result) {
         const Schedule& schedule = schedules[level.run++];
-        ExploredTrial trial = {.status = failed, .anomalies = result.error};
+        ExploredTrial trial = {.status = failed, .why = result.error};
         if (result.error.empty()) trial = result.value.get<ExploredTrial>();
         ++found.run;
+        if (const auto fault =
+                schedule.empty() ? std::nullopt : fault_of(schedule.back().deviation))
+          ++found.faults[*fault];
         found.events += trial.log.events;
         found.notes.merge(trial.notes);
-        if (trial.status == failed) found.failure = {test, schedule, trial.anomalies};
+        if (trial.status == failed) found.failure = {test, schedule, trial.why, trial.signature};
         level.inconclusive += trial.status == inconclusive;
         found.inconclusive += trial.status == inconclusive;
         level.pruned +=
@@ -81,7 +84,8 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
     run_trial(test, {.driver = make_driver(test, schedule, explored.log, known)}, trial);
     if (trial.result.passed()) explored.notes = trial.result.notes;
     explored.status = trial.result.status();
-    explored.anomalies = join(trial.result.anomalies(), ", ");
+    explored.why = trial.result.why();
+    explored.signature = trial.result.signature();
     if (explored.status != TrialResult::Status::failed &&
         explored.log.deviations.size() < schedule.size())
       throw UsageError("--schedule: the test has fewer choice points than " + to_string(schedule));
@@ -101,8 +105,16 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
   }
   const std::uint64_t passed = found.run - found.inconclusive;
   const bool is_enough = is_conclusive(SearchKind::exploration, passed, found.inconclusive);
-  if (!is_enough || found.levels[0].inconclusive > 0) found.verdict = Verdict::unknown;
-  if (found.failure) found.verdict = Verdict::invalid;
+  if (found.levels[0].inconclusive > 0)
+    found.why_unknown = "some type of operation never succeeded, even in the regular schedule";
+  else if (!is_enough)
+    found.why_unknown =
+        fmt::format("{} of {} schedules were inconclusive", found.inconclusive, found.run);
+  found.verdict = found.failure               ? Verdict::invalid
+                  : found.why_unknown.empty() ? Verdict::valid
+                                              : Verdict::unknown;
+  if (!found.failure && !found.interrupted)
+    note_idle_faults(test.options.faults, found.faults, found.notes);
   return found;
 }
 
@@ -118,7 +130,7 @@ FailingSchedule with_fewer_operations(FailingSchedule failing, ExploreOptions op
     smaller.script.clear();
     for (const std::size_t i : kept) smaller.script.push_back(script[i]);
     const std::optional<FailingSchedule> failure = explore(smaller, options).failure;
-    const bool fails = failure && failure->anomalies == failing.anomalies;
+    const bool fails = failure && failure->signature == failing.signature;
     if (fails) failing = *failure;
     return fails;
   });

@@ -16,7 +16,8 @@ namespace eddy {
 struct ExploredTrial {
   DriverLog log = {};
   TrialResult::Status status = TrialResult::Status::passed;
-  std::string anomalies;  ///< if it failed
+  std::string why = {};        ///< if it failed
+  std::string signature = {};  ///< see TrialResult::signature()
   bool is_pruned = false;
   Notes notes = {};  ///< if it passed
 };
@@ -44,7 +45,8 @@ struct DeviationLevel {
 struct FailingSchedule {
   ExploredTest test;
   Schedule schedule;
-  std::string anomalies;
+  std::string why;
+  std::string signature;
 };
 
 /// The verdict is also unknown if the regular schedule is inconclusive.

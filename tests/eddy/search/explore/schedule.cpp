@@ -46,6 +46,10 @@ std::string to_string(Deviation deviation) {
   return text_of(deviation).name;
 }
 
+std::optional<FaultKind> fault_of(Deviation deviation) {
+  return text_of(deviation).fault;
+}
+
 FaultKinds explorable_faults() {
   FaultKinds faults = all_faults();
   std::erase_if(faults, [](FaultKind fault) {

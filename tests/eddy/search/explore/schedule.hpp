@@ -31,6 +31,8 @@ enum class Deviation : std::uint8_t {
 };
 
 std::string to_string(Deviation deviation);
+/// Returns nothing for a mere change of timing.
+std::optional<FaultKind> fault_of(Deviation deviation);
 
 /// The faults of --nemesis that allow some deviation.
 FaultKinds explorable_faults();

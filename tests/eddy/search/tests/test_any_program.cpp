@@ -111,6 +111,8 @@ TEST_CASE("a power failure takes what was not synced", "[.slow]") {
   const std::pair<std::string, bool> loses_values[] = {
       {"log", false},
       {"unsynced-log", true},
+      {"failed-sync-log", true},
+      {"other-sync-log", true},
       {"rename", false},
       {"unsynced-rename", true},
       {"sqlite delete extra", false},

@@ -116,7 +116,7 @@ TEST_CASE("a node that never returns from a handler is found") {
   const Exploration found =
       explore(tiny("echo", R"(n0 echo "a")", 1, {"loss"}, "endless"), {.deviations = 1});
   REQUIRE(found.failure);
-  CHECK(found.failure->anomalies == "node failure");
+  CHECK(found.failure->why.starts_with("node n"));
 }
 
 TEST_CASE("a history on which the checker gives up fails, as in a sweep") {
@@ -126,7 +126,7 @@ TEST_CASE("a history on which the checker gives up fails, as in a sweep") {
   test.options.strict = false;
   const Exploration found = explore(test, {.deviations = 0});
   REQUIRE(found.failure);
-  CHECK(found.failure->anomalies == "duplicated, not-comparable");
+  CHECK(found.failure->why.starts_with("duplicated"));
 }
 
 TEST_CASE("an exploration in which most schedules are inconclusive does not pass") {
@@ -169,7 +169,7 @@ TEST_CASE("programs in any language are explored") {
   test.options.node_arguments = {"sends-once"};
   const Exploration fails = explore(test, {.deviations = 1});
   REQUIRE(fails.failure);
-  CHECK(fails.failure->anomalies == "lost");
+  CHECK(fails.failure->why.starts_with("lost"));
 }
 
 TEST_CASE("an exploration ends after so many events") {
@@ -202,7 +202,7 @@ TEST_CASE("a node may crash for good, even when it is idle") {
   test.options.crash_tolerance = glomers::CrashTolerance::durable;
   test = resolved(test);
   const Exploration found = explore(test, {.deviations = 1});
-  CHECK(found.failure.value().anomalies == "lost");
+  CHECK(found.failure.value().why.starts_with("lost"));
   CHECK(found.failure.value().schedule.at(0).deviation == Deviation::crash_stopped);
   // A late operation, a crash before the request, and one of each node at the end of the window.
   const ExploredTest idle = tiny("echo", "n0 echo 1", 2, {"crash-stop"}, "none");

@@ -186,7 +186,10 @@ TEST_CASE("a race in a long test is shrunk without repeating its beginning", "[.
   options.node_count = 2;
   options.rate = 1000;
   options.time_limit_s = 2.2;
-  const Trial failed = run_trial(options);
+  Trial failed = run_trial(options);
+  // Which seeds hit the race depends on the version of Python.
+  while (failed.result.passed() && ++options.seed < 10) failed = run_trial(options);
+  REQUIRE_FALSE(failed.result.passed());
   const std::size_t original = executed_operations(failed).size();
   std::set<std::size_t> sizes;  // of the smallest test so far
   const TestOptions smallest = shrink(failed, [&](const std::string& progress) {

@@ -3,10 +3,13 @@
 
     log              appends each value to a log, and syncs it before it replies
     unsynced-log     the same without fsync
+    failed-sync-log  the same with an fsync that fails
+    other-sync-log   the same with a syncfs of another file system
     rename           writes a new file with all values, syncs it, renames it, and syncs the directory
     unsynced-rename  the same without fsync
     sqlite J S       a table in SQLite, with `PRAGMA journal_mode = J` and `PRAGMA synchronous = S`
 """
+import ctypes
 import json
 import os
 import sqlite3
@@ -16,7 +19,11 @@ how = sys.argv[1]
 
 
 def sync(fd):
-    if not how.startswith("unsynced"):
+    if how == "failed-sync-log":
+        ctypes.CDLL(None).fsync(os.open("log", os.O_PATH))
+    elif how == "other-sync-log":
+        ctypes.CDLL(None).syncfs(os.open("/proc", os.O_RDONLY))
+    elif not how.startswith("unsynced"):
         os.fsync(fd)
 
 
@@ -65,7 +72,7 @@ class SQLite:
         return [value for value, in self.database.execute("SELECT value FROM kept")]
 
 
-store = {"log": Log, "rename": Renamed, "sqlite": SQLite}[how.removeprefix("unsynced-")]()
+store = {"log": Log, "rename": Renamed, "sqlite": SQLite}[how.split("-")[-1]]()
 for line in sys.stdin:
     request = json.loads(line)
     body = request["body"]
