@@ -39,7 +39,7 @@ void print_output(Node& node) {
 /// The process checks its input at least this often, so it knows how old a message can be.
 constexpr Time max_sleep = 500ms;
 
-/// Avoids std::chrono's clocks, because eddy warns about programs that use them.
+/// Avoids std::chrono's clocks, because eddy traces programs that use them, which is slower.
 Time read_clock(clockid_t clock) {
   timespec time = {};
   clock_gettime(clock, &time);
@@ -173,9 +173,10 @@ void tell_eddy(std::string_view word, const std::string& text) {
 }
 
 Node::Options lockstep_options() {
-  std::string_view line = read_line();
-  const auto seed = take_number<std::uint64_t>(line);
-  return {seed, Time(take_number<Time::rep>(line)), log_to_stderr};
+  static const std::string first_line(read_line());  // even if the program creates several nodes
+  std::string_view text = first_line;
+  const auto seed = take_number<std::uint64_t>(text);
+  return {seed, Time(take_number<Time::rep>(text)), log_to_stderr};
 }
 
 void run_in_lockstep(Node& node, const Declaration& declaration) {

@@ -82,7 +82,7 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, SaveOptions save
   Test test = tests.test_for_seed(seed);
   if (results.failed_when_traced.contains(seed)) {
     test = with_tracing(test);
-    results.notes["traced"] = fmt::format("seed {} failed only with --trace", seed);
+    results.notes["found-traced"] = "this failure was found with --trace";
   }
   // Running the test again records its messages, which may reveal the cause.
   save.before_verdict = [&](const TrialResult& result) {

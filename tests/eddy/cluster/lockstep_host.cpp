@@ -4,6 +4,7 @@
 #include <poll.h>
 
 #include <map>
+#include <set>
 #include <sstream>
 #include <utility>
 
@@ -24,6 +25,15 @@ constexpr Time check_interval = 100ms;
 
 constexpr std::size_t max_step_output_bytes = 1 << 28;
 
+/// Returns what a function of the C or C++ library uses that lockstep does not simulate, or "".
+std::string unsimulated_feature(const std::string& function) {
+  if (function == "pthread_create" || contains(function, "_M_start_thread")) return "threads";
+  if (function == "time" || function == "gettimeofday" || function.ends_with("_clock3nowEv"))
+    return "the system's clock";
+  if (function.ends_with("sleep") || contains(function, "this_thread9sleep_for")) return "sleeps";
+  return "";
+}
+
 ProgramInfo probe(const Strings& command) {
   ProgramInfo info;
   std::ostringstream contents;
@@ -31,18 +41,22 @@ ProgramInfo probe(const Strings& command) {
   const std::string file = contents.str();
   info.supports_lockstep = contains(file, lockstep::variable);
   if (!info.supports_lockstep) return info;
-  info.uses_std_clock =
-      contains(file, "_clock3nowEv");  // the symbol of std::chrono::*_clock::now()
+  std::set<std::string> features;
+  for (const std::string& name : imported_functions(file))
+    features.insert(unsimulated_feature(name));
+  features.erase("");
+  info.unsimulated = join(features, " and ");
 
   VirtualLoop loop;
   LockstepHost host({loop, Random(0), "n0", [](const Message&) {}}, command);
   try {
     host.start();
     info.declaration = host.declaration();
+    info.has_files = host.has_files();
+    if (!features.contains("threads")) return info;
     host.deliver(
         {"c0", "n0", {{"type", "init"}, {"msg_id", 1}, {"node_id", "n0"}, {"node_ids", {"n0"}}}});
     info.has_threads = host.has_threads();
-    info.has_files = host.has_files();
   } catch (const NodeFailure& failure) {  // the test will show it
     if (failure.cause.starts_with("exited with status 254"))
       throw std::invalid_argument(command[0] +
@@ -153,8 +167,8 @@ void LockstepHost::transfer(std::string_view& input) {
   pollfd files[] = {
       {output_fd_, POLLIN, 0}, {log_fd_, POLLIN, 0}, {input.empty() ? -1 : input_fd_, POLLOUT, 0}};
   poll(files, 3, check_interval / 1ms);
+  if (files[1].revents != 0 && bytes_in(log_fd_) == 0) close(std::exchange(log_fd_, -1));  // EOF
   if (files[1].revents != 0) read_log();
-  if (files[1].revents == POLLHUP) close(std::exchange(log_fd_, -1));
   if (files[0].revents != 0 && !read_available(output_fd_, output_))
     fail_exit(process_->terminate(1s), output_);
   if (output_.size() > max_step_output_bytes)

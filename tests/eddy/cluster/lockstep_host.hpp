@@ -66,9 +66,10 @@ class LockstepHost : public SteppedHost {
 struct ProgramInfo {
   bool supports_lockstep = false;  ///< if not, nothing else is known
   glomers::Declaration declaration;
+  /// Something that the program may use and lockstep does not simulate, such as "sleeps", or "".
+  std::string unsimulated;
   bool has_threads = false;  ///< once it has handled `init`
-  bool has_files = false;    ///< likewise
-  bool uses_std_clock = false;
+  bool has_files = false;    ///< once it has started
 };
 
 /// If the program's file says that it supports lockstep, starts it once to find out more. The

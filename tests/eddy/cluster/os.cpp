@@ -10,6 +10,7 @@
 #include <sys/event.h>
 #include <sys/syslimits.h>
 #else
+#include <link.h>
 #include <malloc.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -336,6 +337,30 @@ int open_process(pid_t pid) {
 #else
   return static_cast<int>(syscall(SYS_pidfd_open, pid, 0));
 #endif
+}
+
+Strings imported_functions([[maybe_unused]] const std::string& file) {
+  Strings names;
+#ifndef __APPLE__
+  const auto read = [&]<class T>(T value, std::size_t offset) {  // zeros beyond the end
+    if (offset < file.size()) file.copy(reinterpret_cast<char*>(&value), sizeof value, offset);
+    return value;
+  };
+  const auto header = read(ElfW(Ehdr)(), 0);
+  const auto section = [&](std::size_t i) {
+    return read(ElfW(Shdr)(), header.e_shoff + i * sizeof(ElfW(Shdr)));
+  };
+  for (std::size_t i = 0; file.starts_with(ELFMAG) && i < header.e_shnum; ++i) {
+    const ElfW(Shdr) table = section(i);
+    if (table.sh_type != SHT_DYNSYM) continue;
+    for (std::size_t at = 0; at < std::min(table.sh_size, file.size()); at += sizeof(ElfW(Sym))) {
+      const auto symbol = read(ElfW(Sym)(), table.sh_offset + at);
+      const std::size_t name = section(table.sh_link).sh_offset + symbol.st_name;
+      if (symbol.st_shndx == SHN_UNDEF && name < file.size()) names.emplace_back(&file[name]);
+    }
+  }
+#endif
+  return names;
 }
 
 Pipe make_pipe() {

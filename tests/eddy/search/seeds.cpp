@@ -24,8 +24,7 @@ constexpr std::uint64_t traced_test_count = 3;
 /// Thrown to stop the tests that are still running at the end of the overtime.
 struct OutOfTime {};
 
-/// Returns the results of this one seed.
-SeedSearchResult run_seed(const Test& test, const OnProgress& on_progress) {
+Trial run_with_progress(const Test& test, const OnProgress& on_progress) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
   const std::string prefix = fmt::format("seed {}: ", test.options.seed);
   TrialHooks hooks;
@@ -34,7 +33,13 @@ SeedSearchResult run_seed(const Test& test, const OnProgress& on_progress) {
   };
   Trial trial;
   run_trial(test, hooks, trial);
+  return trial;
+}
 
+/// Returns the results of one seed.
+SeedSearchResult summarize(const Trial& trial) {
+  const Test& test = trial.test;
+  const std::string prefix = fmt::format("seed {}: ", test.options.seed);
   SeedSearchResult seed;
   const TrialResult::Status status = trial.result.status();
   if (status == TrialResult::Status::passed) {
@@ -51,14 +56,18 @@ SeedSearchResult run_seed(const Test& test, const OnProgress& on_progress) {
   return seed;
 }
 
-/// Like run_seed(), but if the test does not fail in lockstep, also runs it traced.
-SeedSearchResult run_seed_both_ways(const Test& test, const OnProgress& on_progress) {
-  SeedSearchResult seed = run_seed(test, on_progress);
-  if (!seed.failed.empty()) return seed;
-  SeedSearchResult traced = run_seed(with_tracing(test), on_progress);
-  if (traced.failed.empty()) return seed;
-  traced.failed_when_traced = {test.options.seed};
-  return traced;
+/// Runs the test in lockstep, and traced unless that has settled its verdict.
+SeedSearchResult run_both_ways(const Test& test, const OnProgress& on_progress) {
+  const Trial trial = run_with_progress(test, on_progress);
+  const TrialResult& result = trial.result;
+  // A correct node that relies on the system's clock, say, may lose data in lockstep.
+  const bool trusts_lockstep = test.info.unsimulated.empty() ||
+                               result.ended_by(FailureKind::death) ||
+                               result.ended_by(FailureKind::stuck);
+  if (trusts_lockstep && result.status() == TrialResult::Status::failed) return summarize(trial);
+  SeedSearchResult traced = summarize(run_with_progress(with_tracing(test), on_progress));
+  if (!traced.failed.empty()) traced.failed_when_traced = {test.options.seed};
+  return trusts_lockstep && traced.failed.empty() ? summarize(trial) : traced;
 }
 
 void add_seed(SeedSearchResult seed, SeedSearchResult& total) {
@@ -134,15 +143,20 @@ FaultKinds draw_fuzz_faults(const FaultKinds& allowed, Random& random) {
 SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
                               const OnProgress& on_progress) {
   SeedSearchResult results;
-  add_notes(option_notes(tests.base), results.notes);
   bool also_traces = tests.kind == SearchKind::fuzz && tests.base.hosting == Hosting::lockstep;
   if (const std::string why = also_traces ? why_not_traced(tests.base.program) : ""; !why.empty()) {
     also_traces = false;
     results.notes["not-traced"] =
         "no test was traced, so bugs that involve sleeps, threads or the system's clock go "
         "unnoticed: " +
-        why;
+        why.substr(0, why.find(", or run without"));
   }
+  const std::string& unsimulated = tests.base.info.unsimulated;
+  const bool traces_all = also_traces && !unsimulated.empty();
+  add_notes(option_notes(traces_all ? with_tracing(tests.base) : tests.base), results.notes);
+  if (traces_all)
+    results.notes["traced"] =
+        "all tests are traced, which is slower, because the program may use " + unsimulated;
 
   const auto started = std::chrono::steady_clock::now();
   const auto is_past = [&](double seconds) {
@@ -153,9 +167,9 @@ SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
   const auto job = [&](std::uint64_t i) {
     if (i >= limits.processes && is_past(limits.time_s)) return Json();
     const Test test = tests.test_for_seed(first_seed + i);
-    const bool both_ways =
-        also_traces && i < traced_test_count && test.hosting == Hosting::lockstep;
-    return Json(both_ways ? run_seed_both_ways(test, on_progress) : run_seed(test, on_progress));
+    if (traces_all || (also_traces && i < traced_test_count))
+      return Json(run_both_ways(test, on_progress));
+    return Json(summarize(run_with_progress(test, on_progress)));
   };
   const auto on_result = [&](std::uint64_t i, const JobResult& result) {
     if (result.error.empty())

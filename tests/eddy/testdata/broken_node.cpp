@@ -1,3 +1,5 @@
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <cstdio>
@@ -46,6 +48,7 @@ class BrokenNode {
     on("list_committed_offsets", &BrokenNode::list_committed_offsets);
     on("txn", &BrokenNode::txn);
     node_.on_init([this] {
+      if (has("refused-init")) throw RpcError(ErrorCode::abort, "this node does not feel like it");
       if (has("chatter")) node_.every(100ms, [this] { node_.send(node_.id(), {{"type", "hm"}}); });
       if (has("probes")) node_.every(1s, [this] { node_.send(node_.ids()[0], {{"type", "hm"}}); });
     });
@@ -58,6 +61,14 @@ class BrokenNode {
   bool now_and_then() const { return requests_ % 5 == 0; }
 
   void echo(const Message& request) {
+    if (has("exit")) {
+      node_.log("this node has had enough");
+      std::exit(3);
+    }
+    glomers::ensure(!has("broken-invariant"), "this node has no bug");
+    for (volatile bool loops = has("endless"); loops;) continue;
+    if (has("alarm") && requests_ == 1) alarm(30);  // in real time, a simulation is over by then
+    if (has("garbage")) std::puts("this is no JSON");
     Json body = {{"type", "echo_ok"}, {"echo", request.body.at("echo")}};
     if (has("wrong-echo") && now_and_then()) body["echo"] = "something else";
     if (has("extra-field")) body["extra"] = 1;
@@ -234,29 +245,6 @@ class BrokenNode {
   std::map<Json, Json> former_;  ///< what the registers held before
 };
 
-/// These are bugs of a process rather than of a node. Only echo has them.
-void misbehave(Node& node, const std::string& bug) {
-  if (bug == "refused-init")
-    node.on_init([] { throw RpcError(ErrorCode::abort, "this node does not feel like it"); });
-  if (bug == "exit")
-    node.on("echo", [&node](const Message&) {
-      node.log("this node has had enough");
-      std::exit(3);
-    });
-  if (bug == "broken-invariant")
-    node.on("echo", [](const Message&) { glomers::ensure(false, "this node has no bug"); });
-  if (bug == "endless")
-    node.on("echo", [](const Message&) {
-      for (volatile bool on = true; on;) {
-      }
-    });
-  if (bug == "garbage")
-    node.on("echo", [](const Message&) {
-      std::fputs("this is no JSON\n", stdout);
-      std::fflush(stdout);
-    });
-}
-
 const std::vector<std::string>& bug_names() {
   static const std::vector<std::string> names = {"none",
                                                  "wrong-echo",
@@ -284,7 +272,8 @@ const std::vector<std::string>& bug_names() {
                                                  "refused-init",
                                                  "unknown-destination",
                                                  "broken-invariant",
-                                                 "endless"};
+                                                 "endless",
+                                                 "alarm"};
   return names;
 }
 
@@ -300,6 +289,5 @@ int main(int argc, char** argv) {
                           "--bug: there is no bug '" + bug + "'");
   glomers::Node node;
   eddy::BrokenNode handlers(node, bug);
-  eddy::misbehave(node, bug);
   return node.run({.becomes_quiescent = true});
 }

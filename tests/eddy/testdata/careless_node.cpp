@@ -83,9 +83,12 @@ int main(int argc, char** argv) {
 
   node.on("echo", [&](const Message& request) {
     err_in_handler(how, node);
+    // Both are true only if the simulation leaves out the thread or the system's clock.
     const bool has_stalled = how == "thread" && node.now() > 1s && ticks == 0;
-    node.reply(request,
-               {{"type", "echo_ok"}, {"echo", has_stalled ? Json() : request.body.at("echo")}});
+    const bool is_off =
+        how == "clock" && std::abs(std::time(nullptr) - node.wall_clock() / 1s) > 60;
+    node.reply(request, {{"type", "echo_ok"},
+                         {"echo", has_stalled || is_off ? Json() : request.body.at("echo")}});
     if (how == "throw") throw std::out_of_range("no such peer");
   });
   node.on("generate", [&](const Message& request) {

@@ -69,7 +69,7 @@ TEST_CASE("nodes do not share global variables") {
 TEST_CASE("what nodes leak does not accumulate") {
   if (HAS_SANITIZERS) return;
   CommandLine eddy;
-  CHECK(eddy.run(fuzz_careless + "-w echo --node-count 1 --seeds 50 -- big-table") == 0);
+  CHECK(eddy.run(test_careless + "-w echo --node-count 1 --jobs 1 --seeds 50 -- big-table") == 0);
 #ifndef __APPLE__                                  // which counts bytes
   CHECK(usage_of_children().ru_maxrss < 200'000);  // 50 tables take 400,000 KiB
 #endif
@@ -124,7 +124,7 @@ TEST_CASE("a test that is running when the time is up gets its verdict") {
   CHECK(stopped.verdict == Verdict::unknown);
 }
 
-TEST_CASE("fuzz also traces its first tests, and the command that repeats a failure says so") {
+TEST_CASE("the command that repeats a traced failure says so") {
   if (!has_tracer()) return;
   CommandLine eddy;
   REQUIRE(eddy.run(fuzz_careless + "-w unique-ids --seeds 100") == 1);
@@ -136,13 +136,31 @@ TEST_CASE("fuzz also traces its first tests, and the command that repeats a fail
   CHECK(contains(eddy.output(), "duplicated"));
 }
 
-TEST_CASE("a node with threads is traced, and one that may read a clock gets a note") {
+TEST_CASE("fuzz passes a correct node that relies on the system's clock") {
+  if (!has_tracer()) return;
+  CommandLine eddy;
+  CHECK(eddy.run(test_careless + "-w echo -- clock") == 1);
+  CHECK(contains(eddy.output(), "which only --trace simulates"));
+  CHECK(eddy.run(fuzz_careless + "-w echo --seeds 5 -- clock") == 0);
+  CHECK(contains(eddy.output(), "all tests are traced"));
+}
+
+TEST_CASE("fuzz traces its first tests even if the program imports nothing suspicious") {
+  if (!has_tracer()) return;
+  CommandLine eddy;
+  CHECK(eddy.run("fuzz --jobs 1 --seed 1 --seeds 1 --no-shrink -w echo --bin " EDDY_BROKEN_NODE
+                 " -- --bug alarm") == 1);
+  CHECK_FALSE(contains(eddy.output(), "all tests are traced"));
+  CHECK(contains(eddy.output(), "found with --trace"));
+}
+
+TEST_CASE("the solutions use nothing that lockstep does not simulate") {
+  for (const auto& solution : fs::directory_iterator(solutions_directory()))
+    CHECK(inspect_program({solution.path()}).unsimulated.empty());
+}
+
+TEST_CASE("a node is traced once it has a thread") {
   CHECK(resolve(careless("")).hosting == Hosting::lockstep);
-  CHECK(contains(join(option_notes(resolve(careless(""))), "\n"), "clocks of std::chrono"));
-  TestOptions solution = careless("");
-  solution.bin.clear();
-  solution.node_arguments.clear();
-  CHECK(option_notes(resolve(solution)).empty());
   if (!has_tracer()) return;
   const Trial trial = run_trial(careless("thread"));
   CHECK(trial.test.options.trace);

@@ -43,7 +43,7 @@ TEST_CASE("a process that breaks the rules ends the test with the reason") {
   CHECK(contains(failure("garbage"), "offending output: this is no JSON"));
   CHECK(contains(failure("unknown-destination"), "unknown `dest`: 'n99'"));
   CHECK(contains(failure("refused-init"), "did not reply to init with init_ok"));
-  CHECK_THROWS_WITH(failure("no such bug"), ContainsSubstring("rejects its arguments: --bug"));
+  CHECK(contains(failure("no such bug"), "exited with status 254"));
 }
 
 TEST_CASE("a simulated node that breaks an invariant ends the test with the reason") {
