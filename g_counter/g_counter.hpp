@@ -86,7 +86,8 @@ class GCounter {
         write();
       });
     };
-    store_.cas(node_.id(), own_.to_json(), next.to_json(), on_reply, until_reply);
+    const Json from = own_.to_json();
+    store_.cas(node_.id(), from, next.to_json(), IfMissing::create, on_reply, until_reply);
   }
 
   void acknowledge(const Record& stored) {

@@ -8,38 +8,30 @@
 
 using namespace glomers;
 
-namespace {
-
 using Writes = std::map<std::string, Json>;  ///< values, by their keys as JSON text
 
-struct Replicate {
-  static constexpr const char* type = "replicate";
-  std::int64_t time = 0;
-  Writes writes;
-  static constexpr auto fields =
-      std::tuple(field("time", &Replicate::time), field("writes", &Replicate::writes));
+/// A Lamport timestamp. The node's id breaks ties, so all nodes order writes alike.
+using Timestamp = std::pair<std::int64_t, std::string>;
+
+struct Register {
+  Timestamp written_at;
+  Json value;
 };
 
-class Registers {
- public:
-  explicit Registers(Node& node) : node_(node) {
-    node.on("txn", [this](const Message& request) { run(request); });
-    node.on<Replicate>([this](const Message& request, const Replicate& body) {
-      apply(body.writes, {read_uint53(body.time, "time"), request.src});
-      node_.reply(request, {{"type", "replicate_ok"}});
-    });
-  }
+int main(int argc, char** argv) {
+  parse_options(argc, argv, "Replicates each transaction's final writes.");
+  Node node;
+  std::map<std::string, Register> registers;
+  std::int64_t clock = 0;
 
- private:
-  /// A Lamport timestamp. The node's id breaks ties, so all nodes order writes alike.
-  using Timestamp = std::pair<std::int64_t, std::string>;
-
-  struct Register {
-    Timestamp written_at;
-    Json value;
+  // The last writer wins, so neither the order of messages nor duplicates matter.
+  const auto apply = [&](const Writes& writes, const Timestamp& timestamp) {
+    clock = std::max(clock, timestamp.first);
+    for (const auto& [key, value] : writes)
+      if (registers[key].written_at < timestamp) registers[key] = {timestamp, value};
   };
 
-  void run(const Message& request) {
+  node.on("txn", [&](const Message& request) {
     std::vector<Json> txn = request.body.at("txn");
     Writes writes;
     for (Json& operation : txn) {
@@ -47,38 +39,23 @@ class Registers {
       if (operation.at(0) == "w")
         writes[key] = operation.at(2);
       else if (operation.at(0) == "r")
-        operation.at(2) = writes.contains(key) ? writes[key] : registers_[key].value;
+        operation.at(2) = writes.contains(key) ? writes[key] : registers[key].value;
       else
         throw_malformed("txn", "may contain only reads and writes");
     }
-    node_.reply(request, {{"type", "txn_ok"}, {"txn", txn}});
+    node.reply(request, {{"type", "txn_ok"}, {"txn", txn}});
     if (writes.empty()) return;
 
-    apply(writes, {clock_ + 1, node_.id()});
-    const Json body = to_body(Replicate{clock_, writes});
-    for (const std::string& peer : node_.ids())
-      if (peer != node_.id())
-        node_.rpc(peer, body, [](const RpcResult&) {}, {.attempts = RetryPolicy::unlimited});
-  }
-
-  /// The last writer wins, so neither the order of messages nor duplicates matter.
-  void apply(const Writes& writes, const Timestamp& timestamp) {
-    clock_ = std::max(clock_, timestamp.first);
-    for (const auto& [key, value] : writes)
-      if (registers_[key].written_at < timestamp) registers_[key] = {timestamp, value};
-  }
-
-  Node& node_;
-  std::map<std::string, Register> registers_;
-  std::int64_t clock_ = 0;
-};
-
-}  // namespace
-
-int main(int argc, char** argv) {
-  parse_options(argc, argv, "Replicates each transaction's final writes.");
-  Node node;
-  Registers registers(node);
+    apply(writes, {clock + 1, node.id()});
+    const Json body = {{"type", "replicate"}, {"time", clock}, {"writes", writes}};
+    const auto ignore_reply = [](const RpcResult&) {};
+    for (const std::string& peer : node.peers())
+      node.rpc(peer, body, ignore_reply, {.attempts = RetryPolicy::unlimited});
+  });
+  node.on("replicate", [&](const Message& request) {
+    apply(request.body.at("writes"), {read_uint53(request.body.at("time"), "time"), request.src});
+    node.reply(request, {{"type", "replicate_ok"}});
+  });
   const Guarantees guarantees = {CrashTolerance::none, "read-committed"};
   return node.run({.guarantees = guarantees, .becomes_quiescent = true});
 }

@@ -17,6 +17,7 @@
 #include "glomers/message.hpp"
 #include "glomers/options.hpp"  // so that a node needs to include only this header
 #include "glomers/random.hpp"
+#include "glomers/replies.hpp"
 #include "glomers/time.hpp"
 
 namespace glomers {
@@ -35,7 +36,7 @@ struct RetryPolicy {
   static constexpr int unlimited = std::numeric_limits<int>::max();
 
   int attempts = 1;
-  Time timeout = 1s;
+  Time timeout = 1s;  ///< may be `never`
 };
 
 /// A Maelstrom node: calls the application's handlers, and keeps its timers and open requests.
@@ -71,7 +72,7 @@ class Node {
   /// or 255 after an InvariantError. Under eddy, time may be virtual (lockstep.hpp).
   int run(const Declaration& declaration = {});
 
-  /// Registers the handler for a type of message. It must be called before init.
+  /// Registers the handler for a type of message, before init. Each type has only one handler.
   void on(const std::string& type, Handler handler);
 
   /// The same for a message whose body is a struct (body.hpp): node.on<Add>(handler).
@@ -94,10 +95,10 @@ class Node {
   void resume_requests();
 
   /// Replies to a request. Clients get only the first reply, and none if their request is older
-  /// than the reply limit.
+  /// than the reply limit. The log shows the replies that were dropped.
   void reply(const Message& request, Json body);
 
-  /// Sets the reply limit, for clients that give up sooner than after 5 s.
+  /// Sets the reply limit, for clients that do not give up after 5 s. May be `never`.
   void set_reply_limit(Time limit) { reply_limit_ = limit; }
 
   /// Sends a message that needs no reply.
@@ -121,6 +122,7 @@ class Node {
 
   const std::string& id() const { return id_; }
   const std::vector<std::string>& ids() const { return ids_; }  ///< of all nodes of the cluster
+  std::vector<std::string> peers() const;                       ///< ids() without this node
   std::size_t index() const { return index_; }                  ///< this node's position in ids()
   bool is_node(const std::string& id) const;                    ///< as opposed to a client
 
@@ -181,6 +183,7 @@ class Node {
   void handle_init(const Message& message);
   void become_ready();
   void fail(const Message* request, std::string_view prefix, const RpcError& error);
+  void log_dropped(const std::string& client, const Json& reply) const;
   void attempt(std::int64_t msg_id);
   void handle_reply(const Message& reply);
   void finish(std::int64_t msg_id, const RpcResult& result);

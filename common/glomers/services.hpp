@@ -8,6 +8,12 @@
 
 namespace glomers {
 
+/// What Kv::cas() does with a key that was never written.
+enum class IfMissing {
+  fail,   ///< with key-does-not-exist
+  create  ///< whatever value was expected
+};
+
 /// A client of a key-value service of Maelstrom. Keys are any JSON value; values any type that a
 /// field of a body may have (body.hpp). Each call calls back exactly once.
 class Kv {
@@ -38,7 +44,7 @@ class Kv {
   void read_or(const Json& key, T fallback, std::type_identity_t<ReadCallback<T>> callback,
                RetryPolicy policy = {}) {
     const auto on_read = [fallback, callback](const Result<T>& result) {
-      const bool is_new = !result.ok() && result.error->code == ErrorCode::key_does_not_exist;
+      const bool is_new = result.failed_with(ErrorCode::key_does_not_exist);
       callback(is_new ? Result<T>{fallback, std::nullopt} : result);
     };
     read<T>(key, on_read, policy);
@@ -49,10 +55,10 @@ class Kv {
   void write(const Json& key, const Json& value, Node::RpcCallback callback,
              RetryPolicy policy = {});
 
-  /// Writes `to` if the key's value is `from`, or if the key was never written. Otherwise fails
-  /// with precondition-failed. After a retry, that may mean that the first attempt has succeeded.
-  void cas(const Json& key, const Json& from, const Json& to, Node::RpcCallback callback,
-           RetryPolicy policy = {});
+  /// Compare-and-set: writes `to` if the key's value is `from`, and otherwise fails with
+  /// precondition-failed. After a retry, that may mean that the first attempt has succeeded.
+  void cas(const Json& key, const Json& from, const Json& to, IfMissing if_missing,
+           Node::RpcCallback callback, RetryPolicy policy = {});
 
  private:
   void send_read(const Json& key, Node::RpcCallback callback, RetryPolicy policy);

@@ -27,12 +27,13 @@ void attempt(Node& node, const Message& request, Time deadline) {
     const Json reply = {{"type", "txn_ok"}, {"txn", run(request.body.at("txn"), next)}};
     if (next == current.get()) return node.reply(request, reply);
     const auto on_written = [=, &node](const RpcResult& result) {
-      if (!result.ok() && result.error->code == ErrorCode::precondition_failed)
+      if (result.failed_with(ErrorCode::precondition_failed))
         return attempt(node, request, deadline);
       result.get();  // throws after a timeout: the write may have happened, so do not repeat it
       node.reply(request, reply);
     };
-    lin_kv(node).cas("registers", current.get(), next, on_written, {.timeout = 3s});
+    lin_kv(node).cas("registers", current.get(), next, IfMissing::create, on_written,
+                     {.timeout = 3s});
   };
   lin_kv(node).read_or<Json>("registers", Json::object(), on_read, {.timeout = 3s});
 }

@@ -125,7 +125,7 @@ TEST_CASE("requests that waited behind a full pipe during SIGSTOP get no reply e
   Ready p({"--reply-limit-ms", "1500"});
   p.send_signal(SIGSTOP);
   std::string lines;  // several times what a pipe holds
-  const Message stray_reply = {"n1", "n0", {{"type", "ping_ok"}, {"in_reply_to", 1}}};
+  const Message stray_reply = {"n1", "n0", {{"type", "ping_ok"}, {"in_reply_to", "x"}}};
   while (lines.size() < 300'000) lines += to_line(stray_reply) + '\n';
   std::thread writer([&] { p.write(lines + echo(2, "old")); });
   std::this_thread::sleep_for(1600ms);

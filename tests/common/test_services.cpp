@@ -1,3 +1,5 @@
+#include <set>
+
 #include "glomers/services.hpp"
 #include "glomers/testing.hpp"
 #include "tests/catch.hpp"
@@ -39,8 +41,8 @@ TEST_CASE("a key-value service keeps what was written") {
   std::optional<RpcResult> written, exchanged, refused;
   std::optional<Result<std::int64_t>> value;
   c.kv.write("k", 1, store_in(written));
-  c.kv.cas("k", 1, 2, store_in(exchanged));
-  c.kv.cas("k", 1, 3, store_in(refused));
+  c.kv.cas("k", 1, 2, IfMissing::fail, store_in(exchanged));
+  c.kv.cas("k", 1, 3, IfMissing::create, store_in(refused));
   c.kv.read<std::int64_t>("k", store_in(value));
   c.t.advance(0s);
   CHECK(written->ok());
@@ -52,13 +54,15 @@ TEST_CASE("a key-value service keeps what was written") {
 TEST_CASE("a key that was never written has no value, or the reader's own") {
   Client c;
   std::optional<Result<std::int64_t>> missing, fallback;
-  std::optional<RpcResult> created;
+  std::optional<RpcResult> refused, created;
   c.kv.read<std::int64_t>("k", store_in(missing));
   c.kv.read_or<std::int64_t>("k", 7, store_in(fallback));
-  c.kv.cas("k", 0, 1, store_in(created));
+  c.kv.cas("k", 0, 1, IfMissing::fail, store_in(refused));
+  c.kv.cas("k", 0, 1, IfMissing::create, store_in(created));
   c.t.advance(0s);
   CHECK(missing->error->code == ErrorCode::key_does_not_exist);
   CHECK(fallback->get() == 7);
+  CHECK(refused->failed_with(ErrorCode::key_does_not_exist));
   CHECK(created->ok());
 }
 
@@ -69,6 +73,24 @@ TEST_CASE("a value of another type is an error") {
   c.kv.read_or<std::int64_t>("k", 7, store_in(value));
   c.t.advance(0s);
   CHECK(value->error->code == ErrorCode::malformed_request);
+}
+
+TEST_CASE("a value may have any type that fits it") {
+  Client c;
+  const auto read_as = [&]<class T>(const Json& stored, T fallback) {
+    std::optional<Result<T>> result;
+    c.kv.write("k", stored, [](const RpcResult&) {});
+    c.kv.read_or("k", fallback, store_in(result));
+    c.t.advance(0s);
+    return result->value;
+  };
+  CHECK(read_as(5, 0) == 5);
+  CHECK(read_as(UINT64_MAX, std::uint64_t{0}) == UINT64_MAX);
+  CHECK(read_as(Json{2, 1}, std::set<int>()) == std::set{1, 2});
+  CHECK(read_as(Json{2, 1}, std::vector<int>()) == std::vector{2, 1});
+  for (const Json& unfit : {Json(1.5), Json(std::int64_t{1} << 40), Json("5"), Json(true)})
+    CHECK(!read_as(unfit, 0));
+  CHECK(!read_as(-1, std::uint64_t{0}));
 }
 
 TEST_CASE("a service that refuses is an error, or is asked again") {

@@ -87,7 +87,8 @@ void SteppedHost::finish_step(Time now, Step step) {
 
 void SteppedHost::set_alarm() {
   loop_.cancel(alarm_);
-  if (!next_due_ || paused_) return;
+  // Converting a time in the far future could overflow.
+  if (!next_due_ || paused_ || *next_due_ > glomers::never / 16) return;
   const Time due = *next_due_;
   // Only a node that was sleeping wakes up late.
   const Time late = due > clock_.to_local(loop_.now()) ? lateness_.draw(random_) : Time(0);

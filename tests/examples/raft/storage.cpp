@@ -76,7 +76,8 @@ void Storage::write_batch() {
 
 /// A compare-and-set from a value to itself creates the key, and fails if it has another value.
 void Storage::create_next_key(const Json& batch, Node::RpcCallback callback) {
-  kv_.cas(key(batch_count_), batch, batch, std::move(callback), until_reply);
+  kv_.cas(key(batch_count_), batch, batch, glomers::IfMissing::create, std::move(callback),
+          until_reply);
 }
 
 std::string Storage::key(std::size_t batch) const {

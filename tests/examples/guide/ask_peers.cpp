@@ -1,0 +1,32 @@
+// A grow-only set in which each node keeps its own elements, and a read asks all nodes.
+
+#include <set>
+
+#include "glomers/node.hpp"
+
+using namespace glomers;
+
+int main() {
+  Node node;
+  std::set<int> own;
+  node.on("add", [&](const Message& request) {
+    own.insert(request.body.at("element").get<int>());
+    node.reply(request, {{"type", "add_ok"}});
+  });
+
+  node.on("list", [&](const Message& request) {
+    node.reply(request, {{"type", "list_ok"}, {"elements", own}});
+  });
+  node.on("read", [&](const Message& request) {
+    Replies<Json> replies;
+    for (const std::string& peer : node.peers())
+      node.rpc(peer, {{"type", "list"}}, replies.expect(peer), {.attempts = 3, .timeout = 500ms});
+    replies.then([&, request](const std::map<std::string, Result<Json>>& results) {
+      std::set<int> all = own;
+      for (const auto& [peer, result] : results)
+        for (const int element : result.get().at("elements")) all.insert(element);
+      node.reply(request, {{"type", "read_ok"}, {"value", all}});
+    });
+  });
+  return node.run({.becomes_quiescent = true});
+}

@@ -1,0 +1,40 @@
+// A grow-only set whose nodes send each other all their elements on a timer.
+
+#include <set>
+
+#include "glomers/node.hpp"
+
+using namespace glomers;
+
+struct Gossip {
+  static constexpr const char* type = "gossip";
+  std::set<int> elements;
+  static constexpr auto fields = std::tuple(field("elements", &Gossip::elements));
+};
+
+int main(int argc, char** argv) {
+  const Json options = parse_options(argc, argv, "A set that spreads by gossip.",
+                                     {{"--interval-ms", 500, "Time between two rounds"}});
+  const Time interval = from_ms(options.at("--interval-ms"));
+  require_option(interval >= 1ms, "--interval-ms must be at least 1");
+
+  Node node;
+  std::set<int> elements;
+  node.on("add", [&](const Message& request) {
+    elements.insert(request.body.at("element").get<int>());
+    node.reply(request, {{"type", "add_ok"}});
+  });
+  node.on("read", [&](const Message& request) {
+    node.reply(request, {{"type", "read_ok"}, {"value", elements}});
+  });
+
+  node.on_init([&] {
+    node.every(interval, [&] {
+      for (const std::string& peer : node.peers()) node.send(peer, to_body(Gossip{elements}));
+    });
+  });
+  node.on<Gossip>([&](const Message&, const Gossip& gossip) {
+    elements.insert(gossip.elements.begin(), gossip.elements.end());
+  });
+  return node.run({.guarantees = Guarantees{CrashTolerance::survivors}});
+}

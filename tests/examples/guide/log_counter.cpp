@@ -1,0 +1,24 @@
+// A durable counter on a SharedLog.
+
+#include "glomers/replication/shared_log.hpp"
+
+using namespace glomers;
+
+int main() {
+  Node node;
+  std::int64_t sum = 0;
+  SharedLog log(node, {.apply = [&](const Json& delta) { return sum += delta.get<std::int64_t>(); },
+                       .check = [](const Json& delta) { read_uint53(delta, "delta"); },
+                       .save = [&] { return sum; },
+                       .load = [&](const Json& snapshot) { snapshot.get_to(sum); }});
+
+  node.on("add", [&](const Message& request) {
+    log.submit(request.body.at("delta"), [&, request](const Json& /* new sum */) {
+      node.reply(request, {{"type", "add_ok"}});
+    });
+  });
+  node.on("read", [&](const Message& request) {
+    log.read([&, request] { node.reply(request, {{"type", "read_ok"}, {"value", sum}}); });
+  });
+  return node.run({.guarantees = Guarantees{CrashTolerance::durable}});
+}

@@ -1,0 +1,43 @@
+// Linearizable registers in seq-kv, which by itself is only sequentially consistent.
+
+#include "glomers/services.hpp"
+
+using namespace glomers;
+
+/// Reads a value that is at least as new as every write that completed before this call.
+void read_fresh(Node& node, const Json& key, const Kv::ReadCallback<Json>& callback) {
+  const auto on_written = [&node, key, callback](const RpcResult& written) {
+    written.get();  // throws if the write failed
+    seq_kv(node).read<Json>(key, callback);
+  };
+  seq_kv(node).write("sync", std::to_string(node.random().next()), on_written);
+}
+
+int main() {
+  Node node;
+  const auto reply_when_done = [&](const Message& request) {
+    return [&, request](const RpcResult& result) {
+      node.reply(request, {{"type", result.get().at("type")}});
+    };
+  };
+  node.on("read", [&](const Message& request) {
+    read_fresh(node, request.body.at("key"), [&, request](const Result<Json>& value) {
+      node.reply(request, {{"type", "read_ok"}, {"value", value.get()}});
+    });
+  });
+  // An operation that changes nothing may also run on an old state, so these read first.
+  node.on("write", [&](const Message& request) {
+    read_fresh(node, request.body.at("key"), [&, request](const Result<Json>&) {
+      seq_kv(node).write(request.body.at("key"), request.body.at("value"),
+                         reply_when_done(request));
+    });
+  });
+  node.on("cas", [&](const Message& request) {
+    read_fresh(node, request.body.at("key"), [&, request](const Result<Json>&) {
+      const Json& body = request.body;
+      seq_kv(node).cas(body.at("key"), body.at("from"), body.at("to"), IfMissing::fail,
+                       reply_when_done(request));
+    });
+  });
+  return node.run();
+}

@@ -1,0 +1,26 @@
+// Unique ids from a counter in lin-kv.
+
+#include "glomers/services.hpp"
+
+using namespace glomers;
+
+void generate(Node& node, const Message& request) {
+  lin_kv(node).read_or<int>("last", 0, [&node, request](const Result<int>& last) {
+    const int id = last.get() + 1;
+    const auto on_cas = [&node, request, id](const RpcResult& result) {
+      if (result.ok())
+        node.reply(request, {{"type", "generate_ok"}, {"id", id}});
+      else if (result.failed_with(ErrorCode::precondition_failed))
+        generate(node, request);  // another request took this number
+      else
+        throw *result.error;  // replies with the error
+    };
+    lin_kv(node).cas("last", last.get(), id, IfMissing::create, on_cas);
+  });
+}
+
+int main() {
+  Node node;
+  node.on("generate", [&](const Message& request) { generate(node, request); });
+  return node.run({.guarantees = Guarantees{CrashTolerance::durable}});
+}
