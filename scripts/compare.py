@@ -21,6 +21,7 @@ import json
 import os
 import pathlib
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -56,6 +57,30 @@ MODES = {
 }
 WRITES = {"broadcast": "broadcast", "g-counter": "add", "kafka": "send", "txn-rw-register": "txn"}
 
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+# For the chart in each challenge's directory: the modes, and the names of their lines.
+CHARTS = {"broadcast": {"broadcast": "optimized"},
+          "g_counter": {"counter": "optimized"},
+          "kafka_log": {"kafka": "optimized", "kafka-local": "--acks local"},
+          "txn_rw_register": {"txn": "optimized"}}
+CHART_GRID = {"modes": [mode for modes in CHARTS.values() for mode in modes], "nodes": [2, 3, 5, 9, 13, 19, 25],
+              "latencies": [10], "faults": ["none"], "rates": [100], "seeds": [1]}
+# No background, and colours that have enough contrast on both white and black.
+CHART_STYLE = """
+set terminal svg size 760,300 dynamic font "sans-serif,14" noenhanced
+set linetype 1 linecolor "#d9730d" linewidth 2.5 pointtype 5 pointsize 0.5
+set linetype 2 linecolor "#2f81f7" linewidth 2.5 pointtype 7 pointsize 0.5
+set linetype 3 linecolor "#2ea043" linewidth 2.5 pointtype 9 pointsize 0.6 dashtype 2
+grey = "#7d8590"
+set border 3 linecolor rgb grey
+set tics nomirror textcolor rgb grey
+set grid ytics linetype 1 linewidth 0.3 linecolor rgb grey
+set key top left reverse Left textcolor rgb grey
+set xlabel "nodes" textcolor rgb grey
+set xrange [0:26]
+set yrange [0:*]
+"""
+
 
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -77,11 +102,18 @@ def parse_arguments():
     add_list("--seeds", "1", "seeds")
     parser.add_argument("--json", type=argparse.FileType("w"), metavar="FILE",
                         help="also write each row to this file, as a line of JSON")
+    parser.add_argument("--charts", action="store_true",
+                        help="redraw the challenge pages' charts, which have a grid of their own; needs gnuplot")
     parser.add_argument("--build", type=pathlib.Path, metavar="DIR", help="the build directory (default: build)",
-                        default=pathlib.Path(__file__).resolve().parent.parent / "build")
+                        default=ROOT / "build")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), metavar="N",
                         help="run N tests at a time (default: one per core)")
-    return parser.parse_args()
+    arguments = parser.parse_args()
+    if arguments.charts:
+        if not shutil.which("gnuplot"):
+            parser.error("--charts needs gnuplot: run scripts/setup.sh gnuplot-nox")
+        vars(arguments).update(CHART_GRID)
+    return arguments
 
 
 def kills_nodes(cell):
@@ -171,6 +203,19 @@ def print_summary(rows):
         print(f"{', '.join(row['misses'])}: {row['optimized']['command']}")
 
 
+def draw_chart(path, modes, rows):
+    """Plots the messages and the bytes of the modes and their yardstick against the cluster's size."""
+    lines = [("simple", next(iter(modes)), "yardstick"), *((name, mode, "optimized") for mode, name in modes.items())]
+    script = CHART_STYLE + "set multiplot layout 1,2\n"
+    for figure, title in [("messages_per_op", "Messages per operation"), ("bytes_per_op", "Bytes per operation")]:
+        script += f'set title "{title}" textcolor rgb grey\n'
+        script += "plot " + ", ".join(f'"-" with linespoints title "{name}"' for name, _, _ in lines) + "\n"
+        for _, mode, side in lines:
+            script += "".join(f"{row['nodes']} {row[side][figure]}\n" for row in rows if row["mode"] == mode) + "e\n"
+    path.write_text(subprocess.run(["gnuplot"], input=script, stdout=subprocess.PIPE, text=True, check=True).stdout)
+    print(f"drew {path}")
+
+
 def compare(arguments, pool):
     """Prints each row as soon as it is known, and returns them all."""
     axes = (arguments.rates, arguments.faults, arguments.nodes, arguments.latencies, arguments.seeds)
@@ -214,6 +259,9 @@ def main():
     finally:
         pool.shutdown(cancel_futures=True)
     print_summary(rows)
+    if arguments.charts:
+        for challenge, modes in CHARTS.items():
+            draw_chart(ROOT / challenge / "cost.svg", modes, rows)
     return int(any(row["misses"] for row in rows))
 
 
