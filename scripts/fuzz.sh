@@ -2,11 +2,11 @@
 # fuzz.sh [MINUTES]: fuzzes the nodes and eddy's history parsers with libFuzzer (default: 1 minute).
 # Stops at the first failing input and saves it as build-fuzz/found-*. To turn that input into a
 # regression test, move it to tests/fuzz/inputs. Installs Clang if it is missing.
-set -euo pipefail
-cd "$(dirname "$0")/.."
+source "$(dirname "$0")/common.sh"
+cd "$root"
 
 minutes=${1:-1}
-[[ $minutes =~ ^[1-9][0-9]*$ ]] || { sed -n '2,4s/^# //p' "$0" >&2 && exit 254; }
+[[ $minutes =~ ^[1-9][0-9]*$ ]] || usage
 
 targets=(history node)
 PRESET=fuzz scripts/build.sh "${targets[@]/#/fuzz_}"

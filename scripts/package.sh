@@ -5,8 +5,8 @@
 # PROCESSOR is x86_64 or aarch64 (default: this machine's). To cross-compile for ARM, first run:
 #   dpkg --add-architecture arm64 && apt-get update
 #   apt-get install g++-aarch64-linux-gnu {libfmt,zlib1g}-dev:arm64
-set -euo pipefail
-cd "$(dirname "$0")/.."
+source "$(dirname "$0")/common.sh"
+cd "$root"
 
 processor=${1:-$(uname -m)}
 options=(-DGLOMERS_STATIC=ON -DGLOMERS_TESTS=OFF)

@@ -59,7 +59,8 @@ def run_apart(file):
 
 
 def main(arguments):
-    os.environ["SLURM_ARRAY_TASK_ID"] = "0"  # as in a job array's first job
+    if arguments == ["--help"]:
+        return print(__doc__)
     if arguments[:1] == ["--in"] and len(arguments) > 2:
         results = [run_file(file, arguments[1]) for file in arguments[2:]]
     elif any(argument.startswith("-") for argument in arguments):

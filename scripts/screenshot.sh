@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # screenshot.sh: regenerates the README's screenshot of a report. Requires Chromium.
-set -euo pipefail
-cd "$(dirname "$0")/.."
+source "$(dirname "$0")/common.sh"
+cd "$root"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

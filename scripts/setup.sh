@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # setup.sh [PACKAGE...]: installs missing build dependencies, plus any PACKAGEs (by Debian name).
 # Supports Debian, Ubuntu, and macOS with Homebrew. Set GLOMERS_INSTALL=no to install nothing.
-set -euo pipefail
+source "$(dirname "$0")/common.sh"
 [[ ${GLOMERS_INSTALL:-} != no ]] || exit 0
 
 packages=("$@")
@@ -38,6 +38,7 @@ if [[ $(uname) == Darwin ]]; then
   for i in "${!packages[@]}"; do
     case ${packages[i]} in
       clang* | libclang-rt-dev) packages[i]=llvm ;;
+      gnuplot-nox) packages[i]=gnuplot ;;
       libfmt-dev) packages[i]=fmt ;;
       ninja-build) packages[i]=ninja ;;
       nlohmann-json3-dev) packages[i]=nlohmann-json ;;

@@ -2,11 +2,11 @@
 # test_arm.sh: tests virtual time on an emulated 64-bit ARM machine. Runs a Go node and a Python
 # node ten times each with the same seed, and checks that the histories are identical.
 # Takes a few minutes (ten on the first run). Requires Debian or Ubuntu on x86-64.
-set -euo pipefail
-cd "$(dirname "$0")/.."
+source "$(dirname "$0")/common.sh"
+cd "$root"
 
 machine=$PWD/build-arm
-root=$machine/root  # the machine's files
+image=$machine/root  # the machine's files
 type aarch64-linux-gnu-g++ cpio go mmdebstrap qemu-system-aarch64 &>/dev/null ||
   scripts/setup.sh g++-aarch64-linux-gnu cpio debian-archive-keyring golang-go mmdebstrap qemu-system-arm
 
@@ -15,21 +15,21 @@ if [[ ! -e $machine/kernel ]]; then
   rm -rf "$machine"
   mkdir "$machine"
   mmdebstrap --quiet --mode=chrootless --variant=extract --architectures=arm64 \
-    --include=busybox-static,libfmt-dev,linux-image-cloud-arm64,python3,zlib1g-dev bookworm "$root"
-  mv "$root"/lib/modules/*/kernel/fs/overlayfs/overlay.ko "$root"
-  rm -rf "$root"/{lib/modules,usr/share}
+    --include=busybox-static,libfmt-dev,linux-image-cloud-arm64,python3,zlib1g-dev bookworm "$image"
+  mv "$image"/lib/modules/*/kernel/fs/overlayfs/overlay.ko "$image"
+  rm -rf "$image"/{lib/modules,usr/share}
   # eddy is built with these libraries, but not with this libc.
-  find "$root/usr/include" -mindepth 1 -maxdepth 1 ! -name 'z*' ! -name fmt -exec rm -r {} +
-  mv "$root"/boot/vmlinuz-* "$machine/kernel"
+  find "$image/usr/include" -mindepth 1 -maxdepth 1 ! -name 'z*' ! -name fmt -exec rm -r {} +
+  mv "$image"/boot/vmlinuz-* "$machine/kernel"
 fi
 
 echo "== building eddy and the nodes"
-CMAKE_PREFIX_PATH=$root/usr scripts/package.sh aarch64
-mkdir -p "$root/test"
-cp build-aarch64/eddy tests/eddy/testdata/traced/node.py "$root/test"
-GOARCH=arm64 go build -o "$root/test/node" tests/eddy/testdata/traced/node.go
+CMAKE_PREFIX_PATH=$image/usr scripts/package.sh aarch64
+mkdir -p "$image/test"
+cp build-aarch64/eddy tests/eddy/testdata/traced/node.py "$image/test"
+GOARCH=arm64 go build -o "$image/test/node" tests/eddy/testdata/traced/node.go
 
-cat >"$root/init" <<'END'
+cat >"$image/init" <<'END'
 #!/bin/busybox sh
 /bin/busybox --install -s /bin 2>/dev/null
 mkdir -p /proc /root
@@ -59,8 +59,8 @@ done
 echo PASSED
 poweroff -f
 END
-chmod +x "$root/init"
-(cd "$root" && find . | cpio --quiet -o -H newc) | gzip -1 >"$machine/initrd"
+chmod +x "$image/init"
+(cd "$image" && find . | cpio --quiet -o -H newc) | gzip -1 >"$machine/initrd"
 
 echo "== starting the machine"
 # Its clock counts instructions (icount). Otherwise programs would seem to compute for long whenever this machine is busy.

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # test_newest.sh [clang|gcc]...: checks that all sources compile without warnings with recent
 # compilers (Clang with libc++, and GCC) and libraries. Checks syntax only.
-# Requires micromamba, which installs the toolchain in ~/.cache/glomers.
-set -euo pipefail
-cd "$(dirname "$0")/.."
+# Requires micromamba, which installs the toolchain in ~/.cache/glomers. Exits with status 77 if it
+# cannot.
+source "$(dirname "$0")/common.sh"
+cd "$root"
 (($# > 0)) || set -- clang gcc
-[[ $* =~ ^((clang|gcc) ?)+$ ]] || { sed -n '2,4s/^# //p' "$0" >&2 && exit 254; }
+[[ $* =~ ^((clang|gcc) ?)+$ ]] || usage
 
 # The versions are pinned, so that this test cannot begin to fail without a commit.
 packages=(clangxx=23.1.3 libcxx-devel=22.1.2 gxx=14.4.0 cmake=4.4.4 nlohmann_json=3.12.0 fmt=12.2.0 catch2=3.16.0 zlib=1.3.2)
@@ -13,7 +14,7 @@ prefix=${XDG_CACHE_HOME:-$HOME/.cache}/glomers/newest-$(cksum <<<"${packages[*]}
 if [[ ! -e $prefix/installed ]]; then
   rm -rf "$prefix"
   micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" ||
-    { echo "test_newest: SKIPPED, because micromamba could not install ${packages[*]}" && exit 0; }
+    { echo "test_newest: skipped, because micromamba could not install ${packages[*]}" && exit 77; }
   touch "$prefix/installed"
 fi
 

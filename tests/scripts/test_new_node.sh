@@ -28,7 +28,7 @@ cmake --build build --target help | grep -w two_words_test
 
 # To save time, the node becomes a project of its own that uses the installed library.
 cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.20)
+cmake_minimum_required(VERSION 3.24)
 project(new_node LANGUAGES CXX)
 find_package(glomers 0.1 REQUIRED)
 find_package(Catch2 REQUIRED)

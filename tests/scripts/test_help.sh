@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# test_help.sh: each script prints its --help, also when it is called from another directory.
+set -euo pipefail
+cd "$(dirname "$0")"
+
+for script in ../../scripts/*.sh ../../scripts/*.py; do
+  [[ -x $script ]] || continue
+  help=$("$script" --help)
+  [[ $help == *"$(basename "$script")"* ]] || { echo "$script --help printed: $help" && exit 1; }
+done
