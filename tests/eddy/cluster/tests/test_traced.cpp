@@ -74,6 +74,20 @@ const std::string echo = "for line in sys.stdin: say(json.loads(line)['body'])";
 
 }  // namespace
 
+TEST_CASE("gettimeofday reads the virtual clock, and takes no longer than clock_gettime") {
+  const auto seconds_with = [](const std::string& call) {
+    return seconds_of("now = (ctypes.c_long * 2)()\nfor _ in range(10): " + call +
+                      "\nassert abs(now[0] + now[1] / unit - time.time()) < 1e-5");
+  };
+  CHECK(seconds_with("libc.gettimeofday(now, None); unit = 1e6") ==
+        seconds_with("libc.clock_gettime(0, now); unit = 1e9"));
+}
+
+TEST_CASE("listing a directory outside the node's own does not affect its clock") {
+  const std::string read_clock = "for _ in range(20): time.time()";
+  CHECK(seconds_of(read_clock + "; os.listdir('/')") == seconds_of(read_clock));
+}
+
 TEST_CASE("every kind of wait takes virtual time") {
   for (const char* const wait : {
            "time.sleep(3600)",

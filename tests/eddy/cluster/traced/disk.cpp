@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cstring>
 #include <fstream>
 #include <set>
 
@@ -50,13 +51,14 @@ struct Disk::File {
 
   /// Reads the sectors that overlap the range, and skips holes.
   Sectors read(off_t begin, off_t end) const {
+    static constexpr char zeros[sector_bytes] = {};
     Sectors sectors;
     for (off_t at = begin; (at = lseek(fd, at, SEEK_DATA)) >= 0 && at < end;) {
       at -= at % sector_bytes;
       char chunk[32 * sector_bytes] = {};
       if (pread(fd, chunk, sizeof chunk, at) < 0) throw_file_error(path);
       for (char* data = chunk; data < std::end(chunk) && at < end; data += sector_bytes) {
-        if (std::any_of(data, data + sector_bytes, [](char byte) { return byte != 0; }))
+        if (std::memcmp(data, zeros, sector_bytes) != 0)
           sectors.emplace_hint(sectors.end(), at, std::string(data, sector_bytes));
         at += sector_bytes;
       }

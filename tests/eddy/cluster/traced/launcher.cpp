@@ -15,7 +15,7 @@
 #include "tests/eddy/cluster/traced/syscall_filter.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
-// The code of the clock (read_clock), from the linker.
+// The code of the clock (CLOCK_CODE below), from the linker.
 extern "C" const char __start_eddy_clock[];  // NOLINT
 extern "C" const char __stop_eddy_clock[];   // NOLINT
 
@@ -28,18 +28,38 @@ static_assert(sizeof(ClockPage) <= code_offset);
 /// A real process takes some time to start. Its input is buffered until then.
 constexpr Time max_start_delay = 50ms;
 
-/// The clock_gettime() that runs inside nodes; see ClockPage for how it ends spin loops. Its code
-/// is copied to the clock page, so it must not refer to any other code or data.
-__attribute__((section("eddy_clock"), used, no_sanitize("address", "undefined")))  // NOLINT
-int read_clock(clockid_t clock, timespec* time) {
+// These functions run inside nodes. Their code is copied to the clock page, so it must not refer to
+// any other code or data.
+#define CLOCK_CODE(...) __attribute__((__VA_ARGS__, no_sanitize("address", "undefined")))
+
+/// Returns nanoseconds. See ClockPage for how it ends spin loops.
+CLOCK_CODE(always_inline) inline std::int64_t read_clock(clockid_t clock) {
   auto& page = *reinterpret_cast<ClockPage*>(page_address);
   page.monotonic_ns += ++page.spin_count * ClockPage::clock_read_ns;
   constexpr int wall_clocks = 1 << CLOCK_REALTIME | 1 << CLOCK_REALTIME_COARSE | 1 << CLOCK_TAI;
   const std::int64_t offset = wall_clocks >> clock & 1 ? page.wall_offset_ns : 0;
   const std::int64_t now = page.monotonic_ns + offset;
-  *time = {now / 1'000'000'000, now % 1'000'000'000};
   if (page.spin_count % ClockPage::reads_per_call == 0) call_tracer();
+  return now;
+}
+
+CLOCK_CODE(section("eddy_clock")) int virtual_clock_gettime(clockid_t clock, timespec* time) {
+  const std::int64_t now = read_clock(clock);
+  *time = {now / 1'000'000'000, now % 1'000'000'000};
   return 0;
+}
+
+CLOCK_CODE(section("eddy_clock")) int virtual_gettimeofday(timeval* time, struct timezone* zone) {
+  const std::int64_t now = read_clock(CLOCK_REALTIME);
+  if (time) *time = {now / 1'000'000'000, now % 1'000'000'000 / 1000};
+  if (zone) zone->tz_minuteswest = zone->tz_dsttime = 0;
+  return 0;
+}
+
+/// Returns code that jumps to a node's copy of one of these functions.
+std::string jump_to_copy(auto* function) {
+  return jump_to(page_address + code_offset + reinterpret_cast<std::uint64_t>(function) -
+                 reinterpret_cast<std::uint64_t>(__start_eddy_clock));
 }
 
 /// Writes to the thread's memory, even if it is read-only.
@@ -90,14 +110,16 @@ void attach_clock_page(pid_t tid, std::uint64_t instruction, int page_id) {
 
 /// Replaces the functions that read the clock without a system call.
 void replace_clock(pid_t tid, std::uint64_t vdso, int page_id) {
+  const std::uint64_t scratch = vdso + offset_in_vdso("gettimeofday");  // it is replaced below
+  patch(tid, scratch, syscall_stub(SYS_shmat));
+  attach_clock_page(tid, scratch + call_offset, page_id);
   const std::pair<std::string, std::string> functions[] = {
-      {"clock_gettime", jump_to(page_address + code_offset)},
-      {"gettimeofday", syscall_stub(SYS_gettimeofday)},
+      {"clock_gettime", jump_to_copy(virtual_clock_gettime)},
+      {"gettimeofday", jump_to_copy(virtual_gettimeofday)},
       {"time", syscall_stub(SYS_time)},
       {"getrandom", syscall_stub(no_syscall)}};  // programs then use the system call
   for (const auto& [name, code] : functions)
     if (const std::uint64_t offset = offset_in_vdso(name)) patch(tid, vdso + offset, code);
-  attach_clock_page(tid, vdso + offset_in_vdso("gettimeofday") + call_offset, page_id);
 }
 
 /// The note with a Go program's build id is on its first page.

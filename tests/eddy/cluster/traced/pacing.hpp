@@ -64,8 +64,8 @@ class Pacing {
   }
 
   /// Returns 0, or a pause after so many free calls that the thread may be polling a file.
-  Time count_free_call() {
-    page_.spin_count = 0;
+  Time count_free_call(bool ends_spin) {
+    if (ends_spin) page_.spin_count = 0;
     ++free_calls_;
     return free_calls_ < max_free_calls ? Time(0) : max_free_calls * 1us;
   }

@@ -217,7 +217,8 @@ void update_disk(const TracedThread& thread, bool changes_file) {
 /// Calls on other files take no time, because their number depends on the machine
 /// (/proc/self/mountinfo) and on earlier runs (Python's __pycache__). Returns true.
 bool run_free_call(TracedThread& thread) {
-  const Time delay = thread.pacing.count_free_call();
+  // A close must not even affect the clock: Python lists a directory again whenever it changes.
+  const Time delay = thread.pacing.count_free_call(/*ends_spin=*/thread.call() != SYS_close);
   delay == Time(0) ? thread.keep_running() : thread.make_ready(delay);
   return true;
 }
@@ -511,8 +512,8 @@ void SyscallEmulator::begin_futex(TracedThread& thread, Time now) {
     if (waiter->pid != thread.pid || call.futex_address != address || !(call.futex_bits & bits))
       continue;
     if (count >= to_wake + to_move) break;
-    if (count < to_wake)
-      waiter->complete_call(0);
+    if (count < to_wake)  // without a delay, it would often block on a lock that this thread holds
+      waiter->complete_call(0, thread.node.random().between(Time(0), max_wake_delay));
     else
       call.futex_address = thread.arg(4);
     ++count;

@@ -5,9 +5,6 @@
 namespace eddy::traced {
 namespace {
 
-/// The virtual time that a thread takes between two stops, and to wake up.
-constexpr Time max_step_delay = 2us;
-constexpr Time max_wake_delay = 10us;
 /// Some system calls wake another thread without stopping the caller. The tracer notices such a
 /// wake-up within this time.
 constexpr Time max_unnoticed_wake = 1ms;

@@ -14,6 +14,10 @@ namespace eddy::traced {
 class TracedNode;
 class TracedThread;
 
+/// The virtual time that a thread takes between two stops, and to wake up.
+constexpr Time max_step_delay = 2us;
+constexpr Time max_wake_delay = 10us;
+
 /// In order of priority. A node keeps the latest note of each kind.
 enum class NoteKind { outside_file, nondeterminism, slowed_down };
 
@@ -211,10 +215,10 @@ class TracedThread {
     set_registers(tid, registers_);
   }
   /// Completes the call with this result, bypassing the kernel, and makes the thread ready.
-  void complete_call(std::int64_t result) {
+  void complete_call(std::int64_t result, Time delay = Time(0)) {
     registers_.skip_call(tid);
     set_result(result);
-    make_ready();
+    make_ready(delay);
   }
 
   TracedNode& node;
