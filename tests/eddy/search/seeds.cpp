@@ -21,16 +21,21 @@ namespace {
 /// How many tests of fuzzing run both in lockstep and traced.
 constexpr std::uint64_t traced_test_count = 3;
 
+/// One in this many tests of fuzzing has a full recovery, for bugs that need an idle cluster.
+constexpr std::uint64_t full_recovery_interval = 8;
+
 /// Thrown to stop the tests that are still running at the end of the overtime.
 struct OutOfTime {};
 
-Trial run_with_progress(const Test& test, const OnProgress& on_progress) {
+Trial run_with_progress(const Test& test, const OnProgress& on_progress,
+                        bool ends_recovery_early = false) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
   const std::string prefix = fmt::format("seed {}: ", test.options.seed);
   TrialHooks hooks;
   hooks.on_progress = [&](const std::string& line) {
     if (std::chrono::steady_clock::now() >= slow_after) on_progress(prefix + line);
   };
+  hooks.ends_recovery_early = ends_recovery_early;
   Trial trial;
   run_trial(test, hooks, trial);
   return trial;
@@ -169,6 +174,12 @@ SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
     const Test test = tests.test_for_seed(first_seed + i);
     if (traces_all || (also_traces && i < traced_test_count))
       return Json(run_both_ways(test, on_progress));
+    // Heartbeats make even an idle cluster slow to trace, so try a short recovery first.
+    if (tests.kind == SearchKind::fuzz && test.hosting == Hosting::traced &&
+        test.spec->has_fresh_reads && i % full_recovery_interval != 0) {
+      const Trial trial = run_with_progress(test, on_progress, /*ends_recovery_early=*/true);
+      if (trial.result.passed()) return Json(summarize(trial));
+    }
     return Json(summarize(run_with_progress(test, on_progress)));
   };
   const auto on_result = [&](std::uint64_t i, const JobResult& result) {
