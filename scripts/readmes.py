@@ -4,6 +4,7 @@
 Runs every ```sh block of the READMEs, or of these files, in a directory with links to the tree, or in DIRECTORY.
 A block must succeed, or end with status 1 after the comment <!-- fails -->. Its output must contain each line
 of the next ```text block, except "...". Commands that build, take minutes or need Maelstrom are left out.
+After the comment <!-- requires: COMMAND -->, the rest of the page is skipped unless that command succeeds.
 """
 import concurrent.futures
 import os
@@ -15,6 +16,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 LEFT_OUT = re.compile(r"(maelstrom|cmake|ctest|scripts/(build|new_node|run_all|test)\.sh)\b")
+REQUIREMENT = re.compile(r"^<!-- requires: (.*) -->$", re.MULTILINE)
 PARTS = re.compile(r"^<!-- (?:fails|status (\d+)) -->$|^```(sh|text)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
 
@@ -35,9 +37,19 @@ def blocks_of(document):
     return [block for block in blocks if block[0]]
 
 
+def runnable_part(file):
+    """Returns the document up to its first requirement that this machine does not meet."""
+    document = (ROOT / file).read_text()
+    for requirement in REQUIREMENT.finditer(document):
+        if subprocess.run(requirement[1], shell=True, capture_output=True).returncode != 0:
+            print(f"== {file}: skipped the rest, because this fails: {requirement[1]}")
+            return document[:requirement.start()]
+    return document
+
+
 def run_file(file, directory):
     """Returns the number of blocks, and a report of each that does not do what the text says."""
-    blocks, failures = blocks_of((ROOT / file).read_text()), []
+    blocks, failures = blocks_of(runnable_part(file)), []
     for commands, expected, shown in blocks:
         done = subprocess.run(["bash", "-euc", commands], cwd=directory, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)

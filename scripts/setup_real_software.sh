@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# Installs the Debian packages that the examples in tests/examples/{pysyncobj,servers} test.
+# Debian would also start the servers, now and at every boot. This script prevents both.
+source "$(dirname "$0")/common.sh"
+[[ ${GLOMERS_INSTALL:-} != no ]] || exit 0
+[[ $# == 0 ]] || usage
+command -v apt-get >/dev/null || { echo "setup: this needs Debian or Ubuntu" >&2 && exit 1; }
+((EUID == 0)) || exec sudo "$0"
+
+packages=(python3-pysyncobj python3-redis)
+services=()
+server() { # package, service. One that the user has already installed is left alone.
+  [[ -e /etc/init.d/$2 ]] || { packages+=("$1") && services+=("$2"); }
+}
+server etcd-server etcd
+server redis-server redis-server
+
+# While this file exists, packages may not start services: see invoke-rc.d(8).
+policy=/usr/sbin/policy-rc.d
+if [[ -e $policy ]]; then mv "$policy" "$policy.saved"; fi
+trap 'rm "$policy"; if [[ -e $policy.saved ]]; then mv "$policy.saved" "$policy"; fi' EXIT
+printf '#!/bin/sh\nexit 101\n' >"$policy"
+chmod +x "$policy"
+
+"$root/scripts/setup.sh" "${packages[@]}"
+for service in "${services[@]}"; do update-rc.d "$service" disable; done
