@@ -65,11 +65,10 @@ CheckResult check_recovery(const Checker& checker, const History& history) {
     const Op& first = *ops.front();
     const Sentence attempt("after the recovery, the `{}` by {} ended with {} ({} tried).", first.f,
                            client_of(first), first.error, ops.size());
-    if (is_write)
-      result.add("no-final-write", node + " no longer accepts writes: " + attempt);
-    else
-      result.add("no-final-read",
-                 (node.empty() ? "a node" : node) + "'s final state was not checked: " + attempt);
+    const char* what =
+        is_write ? " no longer accepts writes: " : "'s final state was not checked: ";
+    result.add(is_write ? "no-final-write" : "no-final-read",
+               (node.empty() ? "a node" : node) + what + attempt, Symptom::no_answer);
   }
   return result;
 }
@@ -95,11 +94,12 @@ void find_timeouts(const History& history, CheckResult& causes) {
   }
   if (timeouts.empty()) return;
   const Op& first = *timeouts.front();
-  causes.add_harmless(
+  causes.add(
       "unanswered",
       mention(first, fmt::format("{} of {} `{}` operations timed out while no fault was active; "
                                  "see the log of {}.",
-                                 timeouts.size(), totals[first.f], first.f, join(nodes, ", "))));
+                                 timeouts.size(), totals[first.f], first.f, join(nodes, ", "))),
+      Symptom::no_answer, Verdict::valid, /*strict_only=*/true);
 }
 
 /// Finds events that fail no test, but may explain why one fails.

@@ -129,8 +129,8 @@ int test_command(Arguments args) {
   std::string nodes_file;
   int test_count = 1;
   std::vector<Flag> own = {
-      {"node", "", &options.node_names, ""},
-      {"nodes-file", "", &nodes_file, ""},
+      {"node", "NAME", &options.node_names, "add a node with this name; -n for short"},
+      {"nodes-file", "FILE", &nodes_file, "read the names of the nodes, one per line"},
       {"test-count", "N", &test_count,
        "run the test N times; stop at the first run that does not pass", 1},
       {"seeds", "N", &limits.seeds, "number of seeds to simulate; stops at the first failure", 1},
@@ -149,6 +149,7 @@ int test_command(Arguments args) {
   std::ranges::find(shared, "latency", &Flag::name)->heading = "Network and fault options";
   std::ranges::find(shared, "crash-tolerance", &Flag::name)->heading = "Checking options";
   std::ranges::find(shared, "log-stderr", &Flag::name)->heading = "Logging options";
+  own.front().heading = "Other ways to name the nodes";
   std::ranges::find(own, "test-count", &Flag::name)->heading = "Repeating and saving tests";
   const auto given = args.parse({shared, own, common_flags(limits, save), ignored});
 

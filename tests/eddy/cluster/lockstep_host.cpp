@@ -47,6 +47,7 @@ ProgramInfo probe(const Strings& command) {
   features.erase("");
   info.unsimulated = join(features, " and ");
 
+  const OrphanKiller orphan_killer;
   VirtualLoop loop;
   LockstepHost host({loop, Random(0), "n0", [](const Message&) {}}, command);
   try {

@@ -37,14 +37,22 @@ std::string place_in(const std::string& line) {
   return std::regex_search(text, match, place) ? match.str() : "";
 }
 
-/// Returns the index of the line that most likely says why a program ended: the last that looks
-/// like an uncaught error in a common language, or else the very last.
+/// Whether the line looks like an uncaught error in a common language.
+bool is_error(const std::string& line) {
+  for (const char* start : {"panic: ", "fatal error: ", "error: ", "  what(): "})
+    if (line.starts_with(start)) return true;
+  if (line.starts_with(' ') || line.starts_with('\t')) return false;  // part of a stack trace
+  for (const char* part : {"Error:", "Exception:", "Exception in thread ", "panicked at ",
+                           "ssertion ", "broken invariant: "})
+    if (contains(line, part)) return true;
+  return line.ends_with("Error") || line.ends_with("Error)") || line.ends_with("Exception") ||
+         begins_sanitizer_report(line);
+}
+
+/// Returns the index of the last error, or else of the last line.
 std::size_t find_error(const std::deque<std::string>& lines) {
-  static const std::regex error(
-      R"(^(\S.*)?((Error|Exception)(:|\)?$)|Exception in thread |panicked at |[Aa]ssertion |)"
-      R"(Sanitizer: )|^(panic|fatal error|error|broken invariant|  what\(\)): )");
   for (std::size_t i = lines.size(); i-- > 0;)
-    if (std::regex_search(lines[i], error)) return i;
+    if (is_error(lines[i])) return i;
   return lines.size() - 1;
 }
 
@@ -92,8 +100,8 @@ void NodeLog::write(std::string_view text) {
         !contains(line, "sanitizer"))
       report_place_ = place_in(line);
     last_lines_.push_back(line);
-    ++lines_since_message_;
-    if (lines_since_message_ > max_lines) {
+    if (is_error(line)) lines_since_event_ = 0;
+    if (++lines_since_event_ > max_lines) {
       last_lines_.erase(last_lines_.begin() + first_lines_kept);
       last_lines_[first_lines_kept] = "...";
     } else if (last_lines_.size() > max_lines) {

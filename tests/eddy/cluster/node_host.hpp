@@ -58,16 +58,17 @@ class NodeLog {
   void write(std::string_view text);
 
   /// Call before the node receives a message.
-  void on_message() { lines_since_message_ = 0; }
+  void on_message() { lines_since_event_ = 0; }
 
   /// Returns the last 20 lines, each truncated to 64 KiB. If the node has written more than that
-  /// since its last message, drops lines from the middle: some languages print the error before the
-  /// stack trace, others after it. Omits routine lines, such as those of Maelstrom's Go library.
+  /// since its last message or error, drops lines from the middle, so that a long stack trace does
+  /// not push out its error. Omits routine lines, such as those of Maelstrom's Go library.
   std::deque<std::string> last_lines() const;
 
   /// Returns the first report of Go's race detector or of a sanitizer, with its place, or "".
   std::string sanitizer_report() const {
-    return report_place_.empty() ? sanitizer_report_ : sanitizer_report_ + " at " + report_place_;
+    return sanitizer_report_ +
+           (contains(sanitizer_report_, report_place_) ? "" : " at " + report_place_);
   }
 
   /// Returns the first line in which the node library logged an uncaught exception, or "".
@@ -79,7 +80,7 @@ class NodeLog {
   std::ofstream file_;
   std::string unfinished_;
   std::deque<std::string> last_lines_;
-  std::size_t lines_since_message_ = 0;
+  std::size_t lines_since_event_ = 0;  ///< since the last message or error
   std::string first_exception_;
   std::string sanitizer_report_;
   std::string report_place_;

@@ -159,6 +159,28 @@ Cause explain_stale_read(const MessageLog& log, const Trial& trial, const Op& re
   return stale.empty() ? Cause() : stale.begin()->second;
 }
 
+/// Describes a request to a service that was never answered, if the node sent no later one of its
+/// type. That is how a node behaves that waits for replies without a timeout.
+std::string describe_abandoned_request(const MessageLog& log, const Trial& trial,
+                                       const std::string& node) {
+  std::map<std::string, std::pair<const LoggedMessage*, Json>> waiting;  // with msg_id, by type
+  for (const LoggedMessage& message : log.messages()) {
+    const bool is_request = message.src == node && contains(service_names, message.dest);
+    const bool is_reply = message.dest == node && contains(service_names, message.src);
+    Json body = is_request || is_reply ? parse_json(message.body) : Json();
+    if (is_request && body.contains("msg_id"))
+      waiting[std::string(type_of(body))] = {&message, body["msg_id"]};
+    if (is_reply && !message.received.empty())
+      std::erase_if(waiting,
+                    [&](const auto& it) { return it.second.second == body["in_reply_to"]; });
+  }
+  for (const auto& [type, request] : waiting)
+    if (const Time sent = request.first->sent - trial.began; sent < trial.main_phase_duration)
+      return fmt::format(" {}'s last `{}` to {}, at {}, got no reply, and was not retried.", node,
+                         type, request.first->dest, format_seconds(sent.count()));
+  return {};
+}
+
 /// Describes how far the send of a kafka message had come when a poll skipped it. The messages
 /// between nodes cannot say more, because values and offsets are the same small numbers.
 std::string explain_skip(const Trial& trial, const Explanation& skip) {
@@ -353,6 +375,11 @@ TrialResult diagnose(const Trial& trial, const MessageLog& log) {
     } else if (explanation.symptom == Symptom::skipped_message) {
       explanation.sentence.text += explain_skip(trial, explanation);  // not necessarily the cause
     }
+    const bool may_hang =
+        explanation.symptom == Symptom::low_sum || explanation.symptom == Symptom::no_answer;
+    if (may_hang && !explanation.sentence.nodes.empty())
+      explanation.sentence.text +=
+          describe_abandoned_request(log, trial, explanation.sentence.nodes.front());
     explanation.cause = cause.text;
     if (cause.message) explanation.message = cause.message->id;
   }

@@ -33,6 +33,7 @@ void err_at_start(const std::string& how) {
   if (how == "start-throw") throw 7;
   if (how == "file") std::ofstream("state") << "never synced";
   if (how == "big-table") values.insert(std::string(8 << 20, 'x'));
+  if (how == "daemon" && fork() == 0 && setsid() > 0) std::exit(static_cast<int>(sleep(100)));
   if (how == "child" && fork() == 0)
     for (;;) pause();
 }

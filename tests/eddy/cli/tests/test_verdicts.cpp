@@ -167,12 +167,16 @@ TEST_CASE("the report of a race detector fails a strict test") {
   eddy.expect_line("why", "n0 logged WARNING: DATA RACE");
 }
 
-TEST_CASE("shrinking keeps the crash or the invariant that it started with") {
+TEST_CASE("shrinking keeps the invariant that it started with") {
   VerdictRunner eddy;
-  eddy.expect(1, fuzz_seed_1 + "--seeds 3 -w echo --node-count 3 --bin " CARELESS_NODE
-                               " -- two-invariants");
-  for (const char* label : {"failed", "smallest"}) eddy.expect_line(label, "invariant 1");
+  eddy.expect(255, simulate_seed_1 + "-w echo --node-count 2 --time-limit 2 --bin " CARELESS_NODE
+                                     " -- two-invariants");
+  for (const char* label : {"error", "smallest"}) eddy.expect_line(label, "invariant 1");
+}
+
+TEST_CASE("shrinking keeps the crash that it started with", "[.slow]") {
   if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
   eddy.expect(255, simulate_seed_1 + "-w echo --node-count 2 --time-limit 2" +
                        bin("echo_slips.py") + "two_crashes");
   for (const char* label : {"error", "smallest"}) eddy.expect_line(label, "KeyError: 'typo'");
@@ -221,6 +225,9 @@ TEST_CASE("a daemon that a node starts ends with the test") {
   eddy.expect(0, "test -w echo --node-count 1 --time-limit 0.5" + bin("echo_slips.py") + "daemon " +
                      marker);
   CHECK_FALSE(process_lives(marker));
+  eddy.expect(0,
+              simulate_seed_1 + "-w echo --time-limit 1 --bin " CARELESS_NODE " daemon " + marker);
+  CHECK_FALSE(process_lives(marker));
 }
 #endif
 
@@ -239,6 +246,7 @@ TEST_CASE("after the faults, a strict test requires every node to accept a write
                               bin("spin_lock_counter.py");
   eddy.expect(1, counter + "--strict --nemesis loss");
   eddy.expect_line("why", "no-final-write: n0 no longer accepts writes");
+  CHECK_FALSE(contains(eddy.output(), "`cas` to"));  // it retries that one
   eddy.expect(1, "check --strict -w g-counter < store/latest/history.jsonl");
   eddy.expect(0, counter + "--nemesis loss");
 
@@ -294,13 +302,19 @@ TEST_CASE("a harmless habit is a note, and hides no bug") {
   if (!can_run_python_in_virtual_time()) return;
   VerdictRunner eddy;
   const std::string log =
-      fuzz_seed_1 + "-w kafka --node-count 1 --nemesis pause --seeds 4" + bin("log_slips.py");
-  eddy.expect(0, log + "lists_0 null_lists");
+      simulate_seed_1 + "--strict -w kafka --node-count 1 --rate 20" + bin("log_slips.py");
+  eddy.expect(0, log + "lists_0 null_lists --time-limit 5");
   for (const char* note : {"offset 0 for key", "polled null instead of a list", "only empty lists"})
     eddy.expect_output(note);
-  eddy.expect(1, log + "lists_0 drops_commits --no-shrink");
-  eddy.expect_line("failed", "forgotten-commit");
-  eddy.expect(1, log + "drops_commit_of_0");
+  eddy.expect(1, log + "lists_0 drops_commits --time-limit 5 --no-shrink");
+  eddy.expect_line("why", "forgotten-commit");
+}
+
+TEST_CASE("fuzzing and shrinking look past a harmless habit", "[.slow]") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  eddy.expect(1, fuzz_seed_1 + "-w kafka --node-count 1 --nemesis pause --seeds 4" +
+                     bin("log_slips.py") + "drops_commit_of_0");
   eddy.expect_line("smallest", "forgotten-commit");
   eddy.expect_output("]]}]], commit_offsets {\"9\":0}\n");
   eddy.expect_output("list_committed_offsets -> {}\n");
@@ -313,14 +327,14 @@ TEST_CASE("a harmless habit is a note, and hides no bug") {
 TEST_CASE("the first line has the facts, and the trace has the operations") {
   if (!can_run_python_in_virtual_time()) return;
   VerdictRunner eddy;
-  eddy.expect(1, fuzz_seed_1 + "-w txn-rw-register --node-count 2" + bin("lonely_txn.py"));
-  eddy.expect_line("smallest", "returned 1 for key 7 on n0, but nothing on n1");
-  eddy.expect_output("of n0: ok txn [[\"r\",7,1]]\n");
-  eddy.expect_output("of n1: ok txn [[\"r\",7,null]]\n");
+  eddy.expect(1,
+              fuzz_seed_1 + "--no-shrink -w txn-rw-register --node-count 2" + bin("lonely_txn.py"));
+  eddy.expect_line("failed", "returned 1 for key 4 on n0, but nothing on n1");
+  eddy.expect_output("of n0: ok txn [[\"r\",4,1]]\n");
+  eddy.expect_output("of n1: ok txn [[\"r\",4,null]]\n");
 
   eddy.expect(1,
-              "test --simulate --seed 10 --seeds 20 --jobs 1 --no-shrink -w g-counter --node-count "
-              "3 --concurrency 3n "
+              "test --simulate --seed 10 --no-shrink -w g-counter --node-count 3 --concurrency 3n "
               "--time-limit 1 --rate 10" +
                   bin("counter_per_node.py"));
   eddy.expect_line("why", " a stale read");
@@ -331,6 +345,16 @@ TEST_CASE("the first line has the facts, and the trace has the operations") {
                   bin("log_own_offsets.py"));
   eddy.expect_line("why", "acknowledged it before the poll.");
   CHECK_FALSE(contains(Json::parse(eddy.text_of("store/latest/results.json"))["why"], "lin-kv"));
+}
+
+TEST_CASE("the first line names the request for which a node waits in vain") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  eddy.expect(1, simulate_seed_1 +
+                     "--no-shrink --strict -w g-counter --node-count 2 --concurrency 4n --rate 20 "
+                     "--time-limit 3 --nemesis loss --nemesis-interval 1" +
+                     bin("waits_forever.py"));
+  eddy.expect_line("why", "'s last `write` to lin-kv");
 }
 
 TEST_CASE("a node for another workload is told so, whatever the faults") {

@@ -353,6 +353,21 @@ TEST_CASE("the first line of a crash quotes the error, in any language") {
   CHECK_FALSE(contains(LoggingHost(before).crash().what(), "JAVA_TOOL_OPTIONS"));
 }
 
+TEST_CASE("a long report does not push out its error, whatever the node logged before") {
+  std::string chatter, stack;
+  for (int i = 0; i < 50; ++i) {
+    chatter += "step\n";
+    stack += "    #1 in main\n";
+  }
+  for (const std::string error : {"==7==ERROR: AddressSanitizer: heap-use-after-free",
+                                  "fatal error: concurrent map writes"}) {
+    const std::string log = chatter + error + '\n' + stack + "SUMMARY: AddressSanitizer: ...\n";
+    const Strings lines = split(LoggingHost(log + stack).crash().what(), '\n');
+    CHECK(lines.at(0).ends_with(error));
+    CHECK(contains(lines, "    " + error));
+  }
+}
+
 TEST_CASE("crashes are the same if they differ only in their values") {
   const auto cause = [](const std::string& error, int line) {
     return LoggingHost(fmt::format("panic: {}\nmain.f()\n\t/a.go:{} +0x1d\n", error, line))
@@ -371,6 +386,6 @@ TEST_CASE("a log's first report of a race detector or a sanitizer is kept, with 
   CHECK(report("WARNING: DATA RACE\n  runtime.mapassign()\n  /go/runtime/map.go:93\n  /a.go:9\n  "
                "/a.go:7\n") == "WARNING: DATA RACE at a.go:9");
   CHECK(contains(report("WARNING: ThreadSanitizer: data race (pid=7)\n"), "data race"));
-  CHECK(contains(report("a.cpp:9:5: runtime error: signed integer overflow\n"), "overflow"));
+  CHECK(report("a.cpp:9:5: runtime error: overflow\n") == "a.cpp:9:5: runtime error: overflow");
   CHECK(report("recovered from panic: runtime error: nil map\nno DATA RACE here\n") == "");
 }
