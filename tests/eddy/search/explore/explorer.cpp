@@ -81,7 +81,9 @@ ExploredTrial run_schedule(const ExploredTest& test, const Schedule& schedule,
   ExploredTrial explored;
   try {
     Trial trial;
-    run_trial(test, {.driver = make_driver(test, schedule, explored.log, known)}, trial);
+    TrialHooks hooks;
+    hooks.driver = make_driver(test, schedule, explored.log, known);
+    run_trial(test, hooks, trial);
     if (trial.result.passed()) explored.notes = trial.result.notes;
     explored.status = trial.result.status();
     explored.why = trial.result.why();
