@@ -8,12 +8,10 @@ void generate(Node& node, const Message& request) {
   lin_kv(node).read_or<int>("last", 0, [&node, request](const Result<int>& last) {
     const int id = last.get() + 1;
     const auto on_cas = [&node, request, id](const RpcResult& result) {
-      if (result.ok())
-        node.reply(request, {{"type", "generate_ok"}, {"id", id}});
-      else if (result.failed_with(ErrorCode::precondition_failed))
-        generate(node, request);  // another request took this number
-      else
-        throw *result.error;  // replies with the error
+      // Another request may have taken this number.
+      if (result.failed_with(ErrorCode::precondition_failed)) return generate(node, request);
+      result.get();  // throws any other error, which becomes the reply
+      node.reply(request, {{"type", "generate_ok"}, {"id", id}});
     };
     lin_kv(node).cas("last", last.get(), id, IfMissing::create, on_cas);
   });
