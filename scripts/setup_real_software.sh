@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the Debian packages that the examples in tests/examples/{pysyncobj,servers} test.
+# setup_real_software.sh: installs the Debian packages that tests/examples/{pysyncobj,servers} test.
 # Debian would also start the servers, now and at every boot. This script prevents both.
 source "$(dirname "$0")/common.sh"
 [[ ${GLOMERS_INSTALL:-} != no ]] || exit 0

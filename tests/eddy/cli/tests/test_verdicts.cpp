@@ -330,8 +330,8 @@ TEST_CASE("the first line has the facts, and the trace has the operations") {
   eddy.expect(1,
               fuzz_seed_1 + "--no-shrink -w txn-rw-register --node-count 2" + bin("lonely_txn.py"));
   eddy.expect_line("failed", "returned 1 for key 4 on n0, but nothing on n1");
-  eddy.expect_output("of n0: ok txn [[\"r\",4,1]]\n");
-  eddy.expect_output("of n1: ok txn [[\"r\",4,null]]\n");
+  eddy.expect_output(R"(of n0: ok txn [["r",2,null],["r",4,1],)");
+  eddy.expect_output(R"(of n1: ok txn [["r",2,null],["r",4,null],)");
 
   eddy.expect(1,
               "test --simulate --seed 10 --no-shrink -w g-counter --node-count 3 --concurrency 3n "
