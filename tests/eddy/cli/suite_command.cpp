@@ -186,7 +186,12 @@ void finish_part(SuitePart& part, const SuiteOptions& options, const fs::path& d
     judge_part({{"error", error.what()}, {"why", error.what()}}, part);
   }
   if (is_rerun) part.why = "(rerun because the machine was busy) " + part.why;
-  if (!options.json && (is_rerun || !part.may_rerun)) std::cout << format_row(part) << std::flush;
+  if (options.json || (part.may_rerun && !is_rerun)) return;
+  std::cout << format_row(part);
+  if (part.status >= SuitePart::Status::invalid)
+    std::cout << fmt::format("{:26}details: {}\n", "",
+                             fs::proximate(store / "output.txt").string());
+  std::cout << std::flush;
 }
 
 /// Describes a part that is running. Maelstrom may take minutes to check a history.

@@ -142,6 +142,8 @@ void note_idle_faults(const FaultKinds& faults, const FaultCounts& effective, No
   for (const auto& [fault, count] : effective) std::erase(idle, fault);
   notes["idle-faults"] = fmt::format("--nemesis {} did nothing: no node or message was affected",
                                      join(fault_names(idle), ", "));
+  if (contains(idle, FaultKind::partition))
+    notes["idle-faults"] += " (a partition cuts only links between nodes)";
   if (idle.empty()) notes.erase("idle-faults");
 }
 

@@ -114,7 +114,7 @@ const std::vector<Stranger>& strangers() {
       {"slips.py",
        kafka_slip_test + "no_commits",
        unknown,
-       {"was discarded: `commit_offsets` was refused: no handler"}},
+       {"was discarded: `commit_offsets` returned an error: no handler"}},
       {"retries_too_soon.py", "-w broadcast --node-count 3 --latency 100" + short_test, valid},
       {"long_reply.py", echo_test, invalid, {"unexpected field 'debug' in echo_ok"}},
       {"swapped_txn.py", register_txn_test, valid},

@@ -134,6 +134,8 @@ TEST_CASE("a suite finds programs with other names") {
                                                                      {"5a", "kafka_log"},
                                                                      {"6a", "txn.js"}})
     CHECK(contains(eddy.text_of("store/latest/" + part + "/output.txt"), "I am " + name + "\n"));
+  CHECK(eddy.run("suite --bin-dir programs --only 2") == 255);
+  CHECK(contains(eddy.output(), "/2/output.txt\n"));
 }
 
 TEST_CASE("a program's name says which parts it is for") {

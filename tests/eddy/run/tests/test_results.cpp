@@ -195,7 +195,7 @@ TEST_CASE("a poll whose commit was refused comes before messages that nobody pol
   script.invoke(0, "send", json(R"([["send","1",5]])")).ok(0, json(R"([["send","1",[0,5]]])"));
   script.invoke(1, "poll", json(R"([["poll"]])")).fail(1);
   Recorded test("kafka", script);
-  test.history.back().error = {"not-supported", "`commit_offsets` was refused: no"};
+  test.history.back().error = {"not-supported", "`commit_offsets` returned an error: no"};
   const std::vector<Explanation> found = test.check().explanations;
   CHECK(found[0].kind == "refused-commit");
   CHECK(found[2].kind == "unseen");
