@@ -16,12 +16,12 @@ for argument in "$@"; do
     continue
   fi
   targets=(eddy echo unique_ids simple_solutions)
-  programs=
+  programs=1=$root/build/echo/echo,2=$root/build/unique_ids/unique_ids
   for challenge in 3=broadcast 4=g_counter 5=kafka_log 6=txn_rw_register; do
     name=${challenge#*=}
     programs+=,${challenge%=*}=$root/build/$name/simple_$name
   done
-  command+=(--program "${programs#,}")
+  command+=(--program "$programs")
 done
 
 "$root/scripts/build.sh" "${targets[@]}"
