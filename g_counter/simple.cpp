@@ -10,14 +10,15 @@
 
 using namespace glomers;
 
-/// `known` is the greatest sum that this node has seen.
-void add(Node& node, std::int64_t& known, const Message& request) {
+/// `known` is the greatest sum that this node has seen. Gives up at the deadline.
+void add(Node& node, std::int64_t& known, const Message& request, Time deadline) {
+  if (node.now() > deadline) return;  // the client would not get the reply
   const std::int64_t delta = read_uint53(request.body.at("delta"), "delta");
   const std::int64_t sum = read_uint53(known + delta, "delta");  // refuses too large a sum
 
-  const auto try_again = [&, request](const Result<std::int64_t>& stored) {
+  const auto try_again = [&, request, deadline](const Result<std::int64_t>& stored) {
     known = std::max(known, stored.get());
-    add(node, known, request);
+    add(node, known, request, deadline);
   };
   const auto on_cas = [&, request, sum, try_again](const RpcResult& result) {
     if (result.failed_with(ErrorCode::precondition_failed))
@@ -34,7 +35,9 @@ int main(int argc, char** argv) {
   Node node;
   std::int64_t known = 0;
 
-  node.on("add", [&](const Message& request) { add(node, known, request); });
+  node.on("add", [&](const Message& request) {
+    add(node, known, request, node.now() + default_reply_limit);
+  });
   node.on("read", [&](const Message& request) {
     node.reply(request, {{"type", "read_ok"}, {"value", known}});
   });
