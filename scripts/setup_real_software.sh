@@ -5,12 +5,12 @@ source "$(dirname "$0")/common.sh"
 [[ ${GLOMERS_INSTALL:-} != no ]] || exit 0
 [[ $# == 0 ]] || usage
 command -v apt-get >/dev/null || { echo "setup: this needs Debian or Ubuntu" >&2 && exit 1; }
-((EUID == 0)) || exec sudo "$0"
+((EUID == 0)) || { echo "setup: running this script with sudo" >&2 && exec sudo "$0"; }
 
 packages=(python3-pysyncobj python3-redis)
 services=()
-server() { # package, service. One that the user has already installed is left alone.
-  [[ -e /etc/init.d/$2 ]] || { packages+=("$1") && services+=("$2"); }
+server() { # package, its program and service. One that the user has installed is left alone.
+  command -v "$2" >/dev/null || { packages+=("$1") && services+=("$2"); }
 }
 server etcd-server etcd
 server redis-server redis-server
