@@ -5,6 +5,7 @@ Runs every ```sh block of the READMEs, or of these files, in a directory with li
 A block must succeed, or end with status 1 after the comment <!-- fails -->. Its output must contain each line
 of the next ```text block, except "...". Commands that build, take minutes or need Maelstrom are left out.
 After the comment <!-- requires: COMMAND -->, the rest of the page is skipped unless that command succeeds.
+It is also skipped from the first block that needs ptrace(2), if the system forbids that.
 """
 import concurrent.futures
 import os
@@ -16,6 +17,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 LEFT_OUT = re.compile(r"(maelstrom|cmake|ctest|scripts/(build|new_node|run_all|test)\.sh)\b")
+NO_TRACING = "this system does not permit ptrace(2)"  # from eddy
 REQUIREMENT = re.compile(r"^<!-- requires: (.*) -->$", re.MULTILINE)
 PARTS = re.compile(r"^<!-- (?:fails|status (\d+)) -->$|^```(sh|text)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
@@ -50,11 +52,14 @@ def runnable_part(file):
 def run_file(file, directory):
     """Returns the number of blocks, and a report of each that does not do what the text says."""
     blocks, failures = blocks_of(runnable_part(file)), []
-    for commands, expected, shown in blocks:
+    for count, (commands, expected, shown) in enumerate(blocks):
         done = subprocess.run(["bash", "-euc", commands], cwd=directory, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         missing = [line for line in shown.splitlines() if line != "..." and line.strip() not in done.stdout]
         if done.returncode != expected or missing:
+            if NO_TRACING in done.stdout:
+                print(f"== {file}: skipped the rest, because {NO_TRACING}")
+                return count, failures
             end = "\n".join(done.stdout.splitlines()[-20:])
             failures.append(f"== {file}\n{commands}\n{end}\nstatus {done.returncode}, expected {expected}"
                             + "".join(f"\nnot printed: {line}" for line in missing))

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent / "servers"))
-from test_tunnel import EDDY, skip_without_namespaces
+from test_tunnel import EDDY, skip_if_forbidden
 
 HERE = pathlib.Path(__file__).resolve().parent
 TEST = ("test --simulate --strict --concurrency 4n --rate 10 --latency 5 --time-limit 10 "
@@ -22,6 +22,7 @@ INSTALL = "is not installed: run scripts/setup_real_software.sh"
 
 class ExampleTest(unittest.TestCase):
     node = None
+    setUpClass = staticmethod(skip_if_forbidden)
 
     def eddy(self, command, status):
         """Requires this exit status. Returns eddy's output, and the history if it saved one."""
@@ -44,7 +45,6 @@ class ExampleTest(unittest.TestCase):
 @unittest.skipUnless(shutil.which("etcd"), f"etcd {INSTALL}")
 class EtcdTest(ExampleTest):
     node = HERE / "servers/etcd.py"
-    setUpClass = staticmethod(skip_without_namespaces)
 
     def test_passes_and_repeats(self):
         self.check_passes_and_repeats("partition,loss,power-failure")
@@ -59,7 +59,6 @@ class PySyncObjTest(ExampleTest):
     node = HERE / "pysyncobj/node.py"
 
     def test_passes_and_repeats(self):
-        skip_without_namespaces()  # eddy needs them to repeat a run
         self.check_passes_and_repeats("partition,loss,pause")
 
     def test_fails_only_with_compaction(self):

@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -B
 """Tests of tunnel.py. Those that need eddy use $EDDY, or else build/eddy."""
 
+import functools
 import heapq
 import itertools
 import json
@@ -8,6 +9,7 @@ import math
 import os
 import pathlib
 import random
+import re
 import select
 import subprocess
 import sys
@@ -123,15 +125,31 @@ class LinkTest(unittest.TestCase):
                     self.assertIn(segments, [sent[:len(segments)] for sent in network.sent[sender]])
 
 
-def skip_without_namespaces():
-    probe = subprocess.run([sys.executable, "-Bc", "import tunnel; tunnel.enter_private_network()"],
-                           cwd=HERE, capture_output=True, text=True)
-    if probe.stderr.startswith(("this system forbids", "the tunnel needs")):
-        raise unittest.SkipTest(probe.stderr.strip())
+def run_echo_nodes(*options):
+    """Tests test_echo_node.py. Returns eddy's exit status, its output, and the history if any."""
+    with tempfile.TemporaryDirectory() as store:
+        done = subprocess.run(
+            [EDDY, "test", "-w", "echo", "--bin", HERE / "test_echo_node.py", "--simulate",
+             "--seed", "1", "--node-count", "2", "--concurrency", "4n", "--latency", "5",
+             "--store", store, "--no-shrink", *options], capture_output=True, text=True)
+        history = pathlib.Path(store, "latest/history.jsonl")
+        return done.returncode, done.stdout + done.stderr, history.exists() and history.read_text()
+
+
+@functools.cache
+def obstacle():
+    _, output, _ = run_echo_nodes("--time-limit", "0.1")
+    return re.search("(this system (forbids|does not permit)|this run may not be).*", output)
+
+
+def skip_if_forbidden():
+    """Skips the tests unless the system lets eddy trace the tunnel and repeat a run."""
+    if obstacle():
+        raise unittest.SkipTest(obstacle()[0])
 
 
 class NodeTest(unittest.TestCase):
-    setUpClass = staticmethod(skip_without_namespaces)
+    setUpClass = staticmethod(skip_if_forbidden)
 
     def start_node(self, server):
         """Returns a node that has replied to `init`. Its server is a shell command."""
@@ -186,17 +204,13 @@ class NodeTest(unittest.TestCase):
 
 
 class ConnectionTest(unittest.TestCase):
-    setUpClass = staticmethod(skip_without_namespaces)
+    setUpClass = staticmethod(skip_if_forbidden)
 
     def run_eddy(self, *options):
-        """Requires a valid test of test_echo_node.py, and returns its history."""
-        with tempfile.TemporaryDirectory() as store:
-            done = subprocess.run(
-                [EDDY, "test", "-w", "echo", "--bin", HERE / "test_echo_node.py", "--simulate",
-                 "--seed", "1", "--node-count", "2", "--concurrency", "4n", "--latency", "5",
-                 "--store", store, "--no-shrink", *options], capture_output=True, text=True)
-            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-            return pathlib.Path(store, "latest/history.jsonl").read_text()
+        """Requires a valid test, and returns its history."""
+        status, output, history = run_echo_nodes(*options)
+        self.assertEqual(status, 0, output)
+        return history
 
     def test_connections_work_without_faults(self):
         self.run_eddy("--time-limit", "2", "--availability", "total")
