@@ -330,8 +330,8 @@ TEST_CASE("the first line has the facts, and the trace has the operations") {
   eddy.expect(1,
               fuzz_seed_1 + "--no-shrink -w txn-rw-register --node-count 2" + bin("lonely_txn.py"));
   eddy.expect_line("failed", "returned 1 for key 4 on n0, but nothing on n1");
-  eddy.expect_output(R"(of n0: ok txn [["r",2,null],["r",4,1],)");
-  eddy.expect_output(R"(of n1: ok txn [["r",2,null],["r",4,null],)");
+  eddy.expect_output("of n0: ok txn [[\"r\",2,null],[\"r\",4,1]");
+  eddy.expect_output("of n1: ok txn [[\"r\",2,null],[\"r\",4,null]");
 
   eddy.expect(1,
               "test --simulate --seed 10 --no-shrink -w g-counter --node-count 3 --concurrency 3n "
@@ -352,7 +352,7 @@ TEST_CASE("the first line names the request for which a node waits in vain") {
   VerdictRunner eddy;
   eddy.expect(1, simulate_seed_1 +
                      "--no-shrink --strict -w g-counter --node-count 2 --concurrency 4n --rate 20 "
-                     "--time-limit 3 --nemesis loss --nemesis-interval 1" +
+                     "--time-limit 3 --nemesis loss --p-loss 1 --nemesis-interval 1" +
                      bin("waits_forever.py"));
   eddy.expect_line("why", "'s last `write` to lin-kv");
 }
