@@ -164,7 +164,6 @@ std::string format_flags(const std::vector<Flag>& flags) {
   constexpr std::size_t width = 100;
   std::string text;
   for (const Flag& flag : flags) {
-    if (flag.help.empty()) continue;
     if (!flag.heading.empty()) text += '\n' + flag.heading + ":\n";
     text += "  --" + flag.name + (flag.is_boolean() ? "" : ' ' + flag.value_name);
     const std::string value = flag.text();

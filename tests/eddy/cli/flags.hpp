@@ -55,8 +55,7 @@ inline Flag with_choices(Flag flag, const Strings& choices) {
 std::set<std::string> parse_flags(const Strings& words, const std::vector<Flag>& flags,
                                   Strings& operands);
 
-/// Formats the flags and their defaults for --help. Omits flags without a help text. A help text
-/// may state the default itself.
+/// Formats the flags and their defaults for --help. A help text may state the default itself.
 std::string format_flags(const std::vector<Flag>& flags);
 
 }  // namespace eddy

@@ -140,7 +140,7 @@ int test_command(Arguments args) {
   bool is_set = false;
   std::vector<Flag> ignored;
   for (const char* name : {"username", "password", "ssh-private-key"})
-    ignored.push_back({name, "", &text, ""});
+    ignored.push_back({name, "TEXT", &text, ""});
   for (const char* name :
        {"no-ssh", "logging-json", "leave-db-running", "strict-host-key-checking"})
     ignored.push_back({name, "", &is_set, ""});
@@ -149,6 +149,7 @@ int test_command(Arguments args) {
   std::ranges::find(shared, "latency", &Flag::name)->heading = "Network and fault options";
   std::ranges::find(shared, "crash-tolerance", &Flag::name)->heading = "Checking options";
   std::ranges::find(shared, "log-stderr", &Flag::name)->heading = "Logging options";
+  ignored.front().heading = "Jepsen's options, which are accepted and ignored";
   own.front().heading = "Other ways to name the nodes";
   std::ranges::find(own, "test-count", &Flag::name)->heading = "Repeating and saving tests";
   const auto given = args.parse({shared, own, common_flags(limits, save), ignored});
