@@ -154,7 +154,7 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
     if (std::ranges::none_of(sums,
                              [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
       errors.push_back(to_json(*read));
-      const Symptom symptom = value < sums.front().low ? Symptom::low_sum : Symptom::other;
+      const Symptom symptom = value < sums.back().high ? Symptom::low_sum : Symptom::other;
       result.add("final-read", Sentence("{}, but {}", who_read, explain_wrong_sum(sums, value)),
                  symptom);
     }

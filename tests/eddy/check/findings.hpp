@@ -17,7 +17,7 @@ enum class Symptom {
   other,
   too_little_data,  ///< nothing is wrong, but there was nothing to check
   missing_value,    ///< a read of a set did not return the value
-  low_sum,          ///< a final read returned less than the adds sum to
+  low_sum,          ///< a final read returned less than the adds may sum to
   skipped_message,  ///< a poll skipped the value
   no_answer,        ///< a node's operations time out or fail, although no fault is active
   cycle,            ///< the operations form a cycle; key and value belong to one step

@@ -118,6 +118,13 @@ Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& 
       fallback.text =
           fmt::format("{} lacks value {}, and no message to it contained that value.", node, text);
   }
+  // The value may have been lost on its way to a node that would have forwarded it.
+  for (const auto& [relay, attempts] : sent_to)
+    if (!fallback.message && !fallback.text.empty() && !last_seen.contains(relay) &&
+        !attempts.empty() && !attempts.back()->lost.empty())
+      return {fmt::format("{} {} never received it either: {}", fallback.text, relay,
+                          describe_attempts(attempts, faults, trial.began)),
+              attempts.back()};
   return fallback;
 }
 

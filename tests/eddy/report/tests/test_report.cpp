@@ -169,6 +169,19 @@ TEST_CASE("the messages tell why a node lacks a value") {
   CHECK(causes_of_loss({{"type", "gossip"}, {"values", many}}) == Causes{"", ""});
 }
 
+TEST_CASE("a value that was lost on its way to a relay is traced to that message") {
+  Trial trial;
+  trial.result.explanations = {{{"lost", about({}, {"n2"}, 7), Symptom::missing_value}, ""}};
+  for (const bool arrives : {false, true}) {
+    MessageLog log;
+    log_message(log, {"c1", "n0", {{"type", "broadcast"}, {"message", 7}}}, 0s);
+    log_message(log, {"n0", "n1", {{"type", "gossip"}, {"values", {7}}}}, 1s, arrives);
+    const std::string cause = diagnose(trial, log).explanations.at(0).cause;
+    CHECK(cause.starts_with("n2 lacks value 7"));
+    CHECK(contains(cause, "n1 never received it either") == !arrives);
+  }
+}
+
 TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value") {
   const auto cause_if_read = [](int value) {
     MessageLog log;

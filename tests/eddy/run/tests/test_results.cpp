@@ -154,6 +154,17 @@ TEST_CASE("timeouts that no fault explains come after the violations") {
   CHECK(kinds(Script().fault("kill", {"n0"}).fault("start")) == Texts{"lost"});
 }
 
+TEST_CASE("a low final sum comes before a read that lags, even if an add timed out") {
+  Script script = Script().invoke(1, "add", 5).ok(1).read(1, 0).invoke(2, "add", 10).info(2);
+  Recorded test("g-counter", script.read(0, 12));
+  test.history.back().final = true;
+  test.options.strict = true;
+  const TrialResult result = test.check();
+  CHECK(result.anomalies().contains("own-add-missing"));
+  CHECK(result.first_anomaly() == "final-read");
+  CHECK(result.explanations.at(0).symptom == Symptom::low_sum);  // so a stale read is looked for
+}
+
 TEST_CASE("in a strict test, the final read of every node must have every value") {
   for (const auto& [workload, add] : {std::pair("broadcast", "broadcast"), {"g-set", "add"}}) {
     Script script = Script().invoke(1, add, 7).ok(1).at_ms(11'000);
