@@ -54,7 +54,8 @@ class EtcdTest(ExampleTest):
         self.assertRegex(self.eddy(sweep, status=1)[0], f"why +({VIOLATION})")
 
 
-@unittest.skipUnless(importlib.util.find_spec("pysyncobj"), f"PySyncObj {INSTALL}")
+# Without the library, Python finds the example's directory, which has the same name but no origin.
+@unittest.skipUnless(importlib.util.find_spec("pysyncobj").origin, f"PySyncObj {INSTALL}")
 class PySyncObjTest(ExampleTest):
     node = HERE / "pysyncobj/node.py"
 
