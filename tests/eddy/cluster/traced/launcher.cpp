@@ -7,6 +7,7 @@
 #include <sys/personality.h>
 #include <sys/shm.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 
 #include <cstdlib>
 #include <cstring>
