@@ -24,7 +24,7 @@ fuzz 200 txn-rw-register ,crash-stop
 fuzz 200 txn-rw-register $durable -- --durable
 fuzz 100 broadcast '' --bin build/broadcast/simple_broadcast
 fuzz 100 g-counter ,services,crash-stop --bin build/g_counter/simple_g_counter
-fuzz 100 kafka $durable --bin build/kafka_log/simple_kafka_log
+fuzz 100 kafka ,kill,crash-stop --bin build/kafka_log/simple_kafka_log
 fuzz 100 txn-rw-register '' --bin build/txn_rw_register/simple_txn_rw_register
 fuzz 100 lin-kv ,kill --bin build/tests/examples/lin_kv
 # Partitions alone allow the strictest check of how soon values must be visible.

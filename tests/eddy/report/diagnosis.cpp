@@ -202,6 +202,14 @@ std::string explain_skip(const Trial& trial, const Explanation& skip) {
            op.invocation.value[0] == Json::array({"send", key, value});
   });
   if (poll == operations.end() || send == operations.end()) return {};
+  const Op* previous_poll = nullptr;
+  for (const Op& op : trial.history)
+    if (op.index < poll->invocation.index && op.f == "poll" &&
+        op.process == poll->invocation.process)
+      previous_poll = &op;
+  if (previous_poll && previous_poll->error_text().starts_with(refused_commit))
+    return " Like Maelstrom's, the client had dropped its previous poll, because `commit_offsets` "
+           "returned a definite error.";
   const auto when = [&](Time time) {
     return time < Time(poll->invocation.time_ns)   ? "before"
            : time < Time(poll->completion.time_ns) ? "during"

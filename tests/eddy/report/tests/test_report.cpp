@@ -229,6 +229,24 @@ TEST_CASE("a skipped message is explained by its send, not by a message with the
   CHECK_FALSE(contains(skip.sentence.text, "lin-kv"));
 }
 
+TEST_CASE("a skipped message is explained by a refused commit, which loses the poll before it") {
+  Trial trial;
+  trial.history = Script()
+                      .invoke(0, "send", Json::parse(R"([["send","3",7]])"))
+                      .ok(0)
+                      .invoke(1, "poll")
+                      .ok(1)
+                      .invoke(1, "poll")
+                      .ok(1)
+                      .history();
+  trial.history[3].type = OpType::fail;
+  trial.history[3].error = {"abort", std::string(refused_commit) + "no"};
+  trial.result.explanations.push_back(
+      {{"poll-skip", about({5}, {"n1"}, 7, "3"), Symptom::skipped_message}, ""});
+  trial.result = diagnose(trial, MessageLog());
+  CHECK(contains(trial.result.explanations[0].sentence.text, "dropped its previous poll"));
+}
+
 TEST_CASE("the failure of a node that died names the last message that it received") {
   MessageLog log;
   log_message(log, {"c1", "n0", {{"type", "send"}}}, 1s);
