@@ -1,6 +1,7 @@
 #include <thread>
 
 #include "glomers/json.hpp"
+#include "glomers/message.hpp"
 #include "glomers/time.hpp"
 #include "tests/catch.hpp"
 #include "tests/common/process.hpp"
