@@ -3,14 +3,14 @@
 using namespace glomers;
 
 int main(int argc, char** argv) {
-  const Json options = parse_options(
+  double latency_budget_ms = to_ms(Broadcast::default_latency_budget);
+  bool is_durable = false;
+  parse_options(
       argc, argv, "Broadcasts values to all nodes.",
-      {{"--within-ms", Broadcast::default_latency_budget / 1ms,
+      {{"--within-ms", &latency_budget_ms,
         "Target time in ms for a value to reach all nodes. Larger values send fewer messages"},
-       {"--durable", false,
+       {"--durable", &is_durable,
         "Store each value in lin-kv before acknowledging it. Ignores --within-ms"}});
-  const bool is_durable = options.at("--durable");
-  const double latency_budget_ms = options.at("--within-ms");
   require_option(latency_budget_ms >= 1 && latency_budget_ms <= 60'000,
                  "--within-ms must be from 1 to 60000");
 

@@ -3,13 +3,14 @@
 using namespace glomers;
 
 int main(int argc, char** argv) {
-  const Json options = parse_options(
+  std::string acks = "stored";
+  parse_options(
       argc, argv, "Maintains one append-only log per key.",
-      {{"--acks", "stored",
+      {{"--acks", &acks,
         "When to acknowledge a send: once it is in lin-kv (stored), or immediately (local).\n"
         "      With local, polls return no new messages while any node is unreachable"}});
-  const bool is_local = options.at("--acks") == "local";
-  require_option(is_local || options.at("--acks") == "stored", "--acks must be stored or local");
+  const bool is_local = acks == "local";
+  require_option(is_local || acks == "stored", "--acks must be stored or local");
 
   Node node;
   kafka::serve(node,

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # build.sh TARGET...: installs missing dependencies and builds the targets in build/.
+# The target `eddy` also turns on the CMake option GLOMERS_EDDY.
 # Set PRESET to use another configuration from CMakePresets.json; it builds in build-PRESET/.
 source "$(dirname "$0")/common.sh"
 cd "$root"
@@ -15,12 +16,15 @@ has_libfuzzer() {
 }
 scripts/setup.sh
 [[ $preset != fuzz ]] || has_libfuzzer || scripts/setup.sh clang libclang-rt-dev
-# A directory that `cmake -B build` has configured keeps its generator and settings. One that was
-# configured without eddy gets it now.
-if [[ ! -e $directory/CTestTestfile.cmake ]]; then
+# A directory that `cmake -B build` has configured keeps its generator and settings.
+if [[ ! -e $directory/cmake_install.cmake ]]; then
   ! command -v ninja >/dev/null || export CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja}
   cmake --preset "$preset"
-elif grep -qE '^GLOMERS_(EDDY|TESTS):BOOL=(OFF|0|NO|FALSE)' "$directory/CMakeCache.txt"; then
-  cmake -B "$directory" -DGLOMERS_EDDY=ON -DGLOMERS_TESTS=ON
+fi
+turn_on() { grep -q "^$1:BOOL=ON" "$directory/CMakeCache.txt" || cmake -B "$directory" "-D$1=ON"; }
+turn_on GLOMERS_TESTS
+if [[ " $* " == *' eddy '* ]]; then
+  has_eddy || { echo "build: this needs eddy, but tests/eddy does not exist" >&2 && exit 1; }
+  turn_on GLOMERS_EDDY
 fi
 cmake --build "$directory" --parallel "$(getconf _NPROCESSORS_ONLN)" --target "$@"

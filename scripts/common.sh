@@ -5,6 +5,9 @@ set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 help=$(awk 'NR > 1 && !/^#/ { exit } NR > 1 { print substr($0, 3) }' "$0")
 
+# The project is complete without eddy.
+has_eddy() { [[ -d $root/tests/eddy ]]; }
+
 # Ends the script because of invalid arguments.
 usage() {
   echo "$help" >&2

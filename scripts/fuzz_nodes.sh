@@ -26,7 +26,7 @@ fuzz 100 broadcast '' --bin build/broadcast/simple_broadcast
 fuzz 100 g-counter ,services,crash-stop --bin build/g_counter/simple_g_counter
 fuzz 100 kafka ,kill,crash-stop --bin build/kafka_log/simple_kafka_log
 fuzz 100 txn-rw-register '' --bin build/txn_rw_register/simple_txn_rw_register
-fuzz 100 lin-kv ,kill --bin build/tests/examples/lin_kv
+fuzz 100 lin-kv ,kill --bin build/tests/eddy/examples/lin_kv
 # Partitions alone allow the strictest check of how soon values must be visible.
 for workload in broadcast g-counter kafka txn-rw-register; do
   for nodes in 3 5 7; do

@@ -15,14 +15,14 @@ need cmake cmake
 need ninja-build ninja
 need python3 python3
 need nlohmann-json3-dev nlohmann/json.hpp
-need libfmt-dev fmt/format.h
+! has_eddy || need libfmt-dev fmt/format.h
 need catch2 catch2
 if [[ $(uname) == Darwin ]]; then
   xcode-select -p >/dev/null || { echo "setup: no compiler found. Run: xcode-select --install" >&2 && exit 1; }
 else
   need g++ c++
   need make make
-  need zlib1g-dev zlib.h
+  ! has_eddy || need zlib1g-dev zlib.h
 fi
 ((${#packages[@]} > 0)) || exit 0
 

@@ -6,5 +6,7 @@ cd "$root"
 
 preset=${1:-release}
 [[ $# -le 1 && $preset != -* ]] || usage
-PRESET=$preset scripts/build.sh all
+targets=(all)
+! has_eddy || targets+=(eddy)
+PRESET=$preset scripts/build.sh "${targets[@]}"
 ctest --preset "$preset"

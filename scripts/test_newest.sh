@@ -25,8 +25,8 @@ for name in "$@"; do
   "$prefix/bin/$compiler" --version | sed -n 1p
   "$prefix/bin/cmake" -B "build-newest-$name" -G Ninja --log-level=WARNING -DCMAKE_PREFIX_PATH="$prefix" \
     -DCMAKE_CXX_COMPILER="$prefix/bin/$compiler" -DCMAKE_CXX_FLAGS="$flags" -DGLOMERS_WERROR=ON \
-    -DCMAKE_EXPORT_COMPILE_COMMANDS=ON
-  "$prefix/bin/cmake" --build "build-newest-$name" --target eddy_report_page eddy_commit
+    -DCMAKE_EXPORT_COMPILE_COMMANDS=ON -DGLOMERS_EDDY=ON
+  ! has_eddy || "$prefix/bin/cmake" --build "build-newest-$name" --target eddy_report_page eddy_commit
   python3 - "build-newest-$name/compile_commands.json" <<'END'
 import concurrent.futures, json, os, subprocess, sys
 

@@ -1,51 +1,34 @@
 #include "tests/test_cluster.hpp"
 
+#include <algorithm>
 #include <stdexcept>
 
-#include "tests/eddy/cluster/services.hpp"
-#include "tests/linked_host.hpp"
+#include "tests/kv_models.hpp"
 
 namespace glomers {
 namespace {
 
 constexpr const char* client_id = "c1";
-
-std::vector<std::string> node_ids(std::size_t count) {
-  std::vector<std::string> ids;
-  for (std::size_t i = 0; i < count; ++i) ids.push_back("n" + std::to_string(i));
-  return ids;
-}
+constexpr Time start_of_2026 = 1767225600s;
 
 }  // namespace
 
 TestCluster::TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed)
-    : random_(seed),
-      network_(loop_, random_.split(),
-               {.latency = {1ms}, .delivery = eddy::Network::Delivery::ideal}),
-      cluster_(loop_, network_, node_ids(node_count),
-               [&](const std::string& id, eddy::NodeHost::OnMessage on_message) {
-                 return std::make_unique<eddy::LinkedHost>(
-                     eddy::SteppedHost::Options{loop_, random_.split(), id, on_message}, install);
-               }) {
-  eddy::add_services(network_, random_.split());
-  network_.add(client_id, eddy::Network::Role::client, [this](const auto& m) { receive(m); });
-  cluster_.start([this] { loop_.stop(); });
-  loop_.run();
+    : install_(install),
+      random_(seed),
+      services_({{"lin-kv", lin_kv_model()}, {"seq-kv", seq_kv_model(random_.split())}}) {
+  set_latency(1ms);
+  for (std::size_t i = 0; i < node_count; ++i) ids_.push_back('n' + std::to_string(i));
+  for (const std::string& id : ids_) start(id, 0s);
 }
+
+// Clients and time.
 
 std::int64_t TestCluster::ask(const std::string& node, Json body) {
   body["msg_id"] = ++last_ask_;
-  network_.send({client_id, node, std::move(body)});
-  run_for(Time(0));
+  deliver({client_id, node, std::move(body)});
+  run_for(0s);
   return last_ask_;
-}
-
-void TestCluster::receive(const Message& reply) {
-  Json body = reply.body;
-  const auto id = body.at("in_reply_to").get<std::int64_t>();
-  body.erase("in_reply_to");
-  replies_[id] = std::move(body);
-  if (id == awaited_) loop_.stop();
 }
 
 Json TestCluster::reply_to(std::int64_t id) const {
@@ -54,23 +37,37 @@ Json TestCluster::reply_to(std::int64_t id) const {
 }
 
 Json TestCluster::request(const std::string& node, Json body) {
+  const Time deadline = now_ + 5s;
   const std::int64_t id = ask(node, std::move(body));
-  awaited_ = id;
-  if (!replies_.contains(id)) run_for(5s);
-  awaited_ = 0;
+  while (!replies_.contains(id) && run_next_event(deadline)) continue;
   return reply_to(id);
 }
 
-/// The last nanosecond lets everything happen that is due at the end of the span.
 void TestCluster::run_for(Time span) {
-  const eddy::TimerId end = loop_.after(span + 1ns, [this] { loop_.stop(); });
-  loop_.run();
-  loop_.cancel(end);
+  const Time deadline = now_ + span;
+  while (run_next_event(deadline)) continue;
 }
 
-void TestCluster::set_links(eddy::Latency latency, double fault_probability) {
-  network_.set_latency(latency);
-  network_.faults().loss = network_.faults().duplicate = fault_probability;
+/// Returns false, with the clock at the deadline, if no event is due by then.
+bool TestCluster::run_next_event(Time deadline) {
+  now_ = std::clamp(events_.next_due().value_or(never), now_, deadline);
+  const auto event = events_.pop_due(now_);
+  if (event) event();
+  return event != nullptr;
+}
+
+// The network.
+
+void TestCluster::set_latency(Time latency) {
+  latency_ = [latency](const Message&) { return latency; };
+  fault_probability_ = 0;
+}
+
+void TestCluster::disturb_links(Time mean_latency, double probability) {
+  latency_ = [this, mean_latency](const Message&) {
+    return from_ms(to_ms(mean_latency) * random_.exponential());
+  };
+  fault_probability_ = probability;
 }
 
 void TestCluster::cut(const std::string& a, const std::string& b) {
@@ -80,18 +77,89 @@ void TestCluster::cut(const std::string& a, const std::string& b) {
 
 void TestCluster::cut_one_way(const std::string& src, const std::string& dest) {
   for (const std::string& end : {src, dest})
-    if (!network_.has_endpoint(end)) throw std::invalid_argument("cut: there is no '" + end + "'");
-  network_.faults().cut.emplace(src, dest);
+    if (!hosts_.contains(end) && !services_.contains(end))
+      throw std::invalid_argument("cut: there is no '" + end + "'");
+  cut_links_.emplace(src, dest);
+}
+
+void TestCluster::send(Message message) {
+  if (message.dest == client_id) {
+    const std::int64_t id = message.in_reply_to();
+    message.body.erase("in_reply_to");
+    replies_[id] = std::move(message.body);
+    return;
+  }
+  ++message_count_;
+  if (random_.chance(fault_probability_)) return;
+  const bool is_between_nodes = hosts_.contains(message.src) && hosts_.contains(message.dest);
+  const int copies = is_between_nodes && random_.chance(fault_probability_) ? 2 : 1;
+  const auto sent = std::make_shared<Message>(std::move(message));
+  for (int i = 0; i < copies; ++i)
+    events_.at(now_ + latency_(*sent), [this, sent] { deliver(*sent); });
+}
+
+void TestCluster::deliver(const Message& message) {
+  if (cut_links_.contains({message.src, message.dest})) return;
+  if (services_.contains(message.dest)) {
+    Json reply = services_.at(message.dest)(message).value();
+    reply["in_reply_to"] = message.msg_id();
+    return send({message.dest, message.src, std::move(reply)});
+  }
+  Host& host = hosts_.at(message.dest);
+  if (!host.node) return;
+  if (host.paused_at) return host.waiting.push_back(message);
+  host.node->deliver(message, now_);
+  finish_step(host);
+}
+
+// The nodes.
+
+/// Sends the node's output, and schedules its next timer.
+void TestCluster::finish_step(Host& host) {
+  for (Message& message : host.node->take_output()) send(std::move(message));
+  events_.cancel(host.alarm);
+  host.alarm = events_.at(host.node->next_due().value_or(never), [this, &host] {
+    host.node->advance(now_);
+    finish_step(host);
+  });
+}
+
+void TestCluster::start(const std::string& id, Time clock_error) {
+  Host& host = hosts_[id];
+  host.node = std::make_unique<Node>(Node::Options{random_.next(), start_of_2026 + clock_error});
+  install_(*host.node);
+  ask(id, {{"type", "init"}, {"node_id", id}, {"node_ids", ids_}});
+}
+
+void TestCluster::kill(const std::string& id) {
+  events_.cancel(hosts_.at(id).alarm);
+  hosts_.at(id) = {};
 }
 
 void TestCluster::restart(const std::string& id) {
-  cluster_.kill(id);
-  cluster_.restart(id);
-  run_for(Time(0));
+  kill(id);
+  start(id, random_.between(-10s, 10s));
 }
 
 void TestCluster::restart_all() {
-  for (const std::string& id : ids()) restart(id);
+  for (const std::string& id : ids_) restart(id);
+}
+
+void TestCluster::pause(const std::string& id) {
+  Host& host = hosts_.at(id);
+  if (!host.node || host.paused_at) return;
+  host.paused_at = now_;
+  events_.cancel(host.alarm);
+}
+
+void TestCluster::resume(const std::string& id) {
+  Host& host = hosts_.at(id);
+  if (!host.paused_at) return;
+  // Like a real process, the node cannot tell when a message arrived during the pause.
+  for (const Message& message : std::exchange(host.waiting, {}))
+    host.node->deliver(message, now_, *host.paused_at);
+  host.paused_at.reset();
+  finish_step(host);
 }
 
 }  // namespace glomers

@@ -3,19 +3,17 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "glomers/testing.hpp"
-#include "tests/eddy/cluster/cluster.hpp"
-#include "tests/eddy/cluster/event_loop.hpp"
-#include "tests/eddy/cluster/network.hpp"
 #include "tests/solutions.hpp"
 
 namespace glomers {
 
-/// Nodes n0, n1, ... and Maelstrom's services in eddy's simulated network, for tests that say what
-/// happens when. The same calls with the same seed give the same run. Throws eddy::NodeFailure if a
+/// Nodes n0, n1, ... and Maelstrom's services in a simulated network, for tests that say what
+/// happens when. The same calls with the same seed give the same run. Throws InvariantError if a
 /// node breaks an invariant.
 ///
 ///   TestCluster c(3, solution("broadcast"));
@@ -39,44 +37,63 @@ class TestCluster {
   void run_for(Time span);
 
   /// Messages that are sent from now on take this time.
-  void set_latency(Time latency) { set_links({latency}, 0); }
-  /// They take a random time, and are lost or arrive twice, each with this probability.
-  void disturb_links(Time mean_latency, double probability) {
-    set_links({mean_latency, eddy::Latency::Distribution::exponential}, probability);
-  }
+  void set_latency(Time latency);
+
+  /// They take a random time, and are lost or (between nodes) arrive twice, each with this
+  /// probability.
+  void disturb_links(Time mean_latency, double probability);
 
   /// Cuts the link between two nodes, or a node and a service, until heal(). Messages that are
   /// under way get lost, too.
   void cut(const std::string& a, const std::string& b);
   void cut_one_way(const std::string& src, const std::string& dest);
-  void heal() { network_.faults().cut.clear(); }
-  eddy::LinkFaults& faults() { return network_.faults(); }
+  void heal() { cut_links_.clear(); }
 
-  void kill(const std::string& id) { cluster_.kill(id); }
+  void kill(const std::string& id);
 
   /// Replaces the node with a new one that knows nothing, and whose wall clock may be wrong by ten
   /// seconds. Messages under way to it will arrive.
   void restart(const std::string& id);
   void restart_all();
-  void pause(const std::string& id) { cluster_.pause(id); }
-  void resume(const std::string& id) { cluster_.resume(id); }
+
+  /// A paused node runs no timers, and its messages wait.
+  void pause(const std::string& id);
+  void resume(const std::string& id);
 
   /// The number of messages sent so far between nodes, and between nodes and services.
-  std::uint64_t message_count() const { return network_.traffic().server_messages; }
+  std::uint64_t message_count() const { return message_count_; }
 
-  const std::vector<std::string>& ids() const { return cluster_.ids(); }
-  Time now() const { return loop_.now(); }
+  const std::vector<std::string>& ids() const { return ids_; }
+  Time now() const { return now_; }
 
  private:
-  void set_links(eddy::Latency latency, double fault_probability);
-  void receive(const Message& reply);
+  struct Host {
+    std::unique_ptr<Node> node;  ///< null while it is dead
+    std::optional<Time> paused_at;
+    std::vector<Message> waiting;  ///< for the end of the pause
+    TimerId alarm;                 ///< for the node's next timer
+  };
 
+  void start(const std::string& id, Time clock_error);
+  bool run_next_event(Time deadline);
+  void send(Message message);
+  void deliver(const Message& message);
+  void finish_step(Host& host);
+
+  Install install_;
   Random random_;
-  eddy::VirtualLoop loop_;
-  eddy::Network network_;
-  eddy::Cluster cluster_;
+  Time now_{0};
+  Timers events_;
+  std::vector<std::string> ids_;
+  std::map<std::string, Host> hosts_;
+  std::map<std::string, TestNode::Service> services_;
+
+  std::function<Time(const Message&)> latency_;
+  double fault_probability_ = 0;
+  std::set<std::pair<std::string, std::string>> cut_links_;
+  std::uint64_t message_count_ = 0;
+
   std::int64_t last_ask_ = 0;
-  std::int64_t awaited_ = 0;  ///< its reply ends the loop
   std::map<std::int64_t, Json> replies_;
 };
 

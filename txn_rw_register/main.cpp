@@ -3,11 +3,11 @@
 using namespace glomers;
 
 int main(int argc, char** argv) {
-  const Json options = parse_options(
+  bool is_durable = false;
+  parse_options(
       argc, argv, "Runs abort-free transactions over read-write registers.",
-      {{"--durable", false,
+      {{"--durable", &is_durable,
         "Order and store transactions in lin-kv, which makes them strictly serializable"}});
-  const bool is_durable = options.at("--durable");
 
   Node node;
   Transactions transactions(node, is_durable);

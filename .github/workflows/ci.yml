@@ -60,7 +60,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
-      - run: scripts/test_report.sh
+      - run: tests/eddy/scripts/test_report.sh
   lint:
     runs-on: ubuntu-latest
     container: debian:12

@@ -13,8 +13,8 @@ jobs:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-latest]
     steps:
       - uses: actions/checkout@v4
-      - run: scripts/package.sh
-      - run: build-*/eddy test -w broadcast --bin tests/examples/python/broadcast.py --time-limit 2
+      - run: tests/eddy/scripts/package.sh
+      - run: build-*/eddy test -w broadcast --bin tests/eddy/examples/python/broadcast.py --time-limit 2
       - run: gh release upload "$GITHUB_REF_NAME" build-*/eddy-*.tar.gz
         env:
           GH_TOKEN: ${{ github.token }}

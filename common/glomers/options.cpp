@@ -1,62 +1,64 @@
 #include "glomers/options.hpp"
 
-#include <cstdio>
+#include <algorithm>
 #include <cstdlib>
+#include <iostream>
+#include <sstream>
 
 namespace glomers {
 namespace {
 
-double parse_number(const std::string& option, const std::string& text) {
-  char* end = nullptr;
-  const double number = std::strtod(text.c_str(), &end);
-  require_option(!text.empty() && *end == '\0', option + " needs a number, not '" + text + "'");
-  return number;
+void store(const std::string&, const std::string& text, std::string* variable) {
+  *variable = text;
+}
+
+template <class Number>
+void store(const std::string& name, const std::string& text, Number* variable) {
+  const std::string kind = std::is_integral_v<Number> ? "an integer" : "a number";
+  std::istringstream in(text);
+  require_option(in >> *variable && in.eof(), name + " needs " + kind + ", not '" + text + "'");
 }
 
 [[noreturn]] void print_help(const std::string& path, const std::string& description,
                              const std::vector<Option>& options) {
-  std::string text = "Usage: " + path.substr(path.rfind('/') + 1) + " [options]\n\n" + description +
-                     "\nExchanges Maelstrom messages on stdin and stdout.\n\nOptions:";
-  for (const Option& option : options) {
-    text += "\n  " + option.name;
-    if (option.value != false) text += " VALUE (default: " + option.value.dump() + ")";
-    text += "\n      " + option.help;
+  std::cout << "Usage: " << path.substr(path.rfind('/') + 1) << " [options]\n\n"
+            << description << "\nExchanges Maelstrom messages on stdin and stdout.\n\nOptions:";
+  for (const auto& [name, variable, help] : options) {
+    std::cout << "\n  " << name;
+    if (!std::holds_alternative<bool*>(variable))
+      std::visit([](auto* value) { std::cout << " VALUE (default: " << *value << ')'; }, variable);
+    std::cout << "\n      " << help;
   }
-  std::puts((text + "\n  --help\n      Print this help").c_str());
+  std::cout << "\n  --help\n      Print this help\n";
   std::exit(0);
 }
 
 }  // namespace
 
-Json parse_options(int argc, char** argv, const std::string& description,
+void parse_options(int argc, char** argv, const std::string& description,
                    const std::vector<Option>& options) {
-  Json values = Json::object();
-  std::string names = "--help";
-  for (const Option& option : options) {
-    values[option.name] = option.value;
-    names += ", " + option.name;
-  }
+  if (std::count(argv, argv + argc, std::string("--help")) > 0)
+    print_help(argv[0], description, options);
   for (int i = 1; i < argc; ++i) {
     const std::string name = argv[i];
-    if (name == "--help") print_help(argv[0], description, options);
-    require_option(values.contains(name), "unknown option '" + name + "' (known: " + names + ')');
-    Json& value = values[name];
-    if (value.is_boolean()) {
-      value = true;
+    if (!name.starts_with('-') || name == "--") {
+      std::cerr << "ignored the argument '" << name << "', which is not an option\n";
       continue;
     }
-    require_option(++i < argc, name + " needs a value");
-    if (value.is_string())
-      value = argv[i];
-    else
-      value = parse_number(name, argv[i]);
+    const auto option = std::ranges::find(options, name, &Option::name);
+    require_option(option != options.end(), "unknown option '" + name + "'");
+    if (const auto* flag = std::get_if<bool*>(&option->variable)) {
+      **flag = true;
+    } else {
+      require_option(++i < argc, name + " needs a value");
+      std::visit([&](auto* variable) { store(name, argv[i], variable); }, option->variable);
+    }
   }
-  return values;
 }
 
 void require_option(bool condition, const std::string& requirement) {
   if (condition) return;
-  std::fprintf(stderr, "%s; see --help\n", requirement.c_str());
+  std::cerr << requirement << "; see --help\n";
   std::exit(254);
 }
 

@@ -3,22 +3,24 @@
 // Command-line options for a node's main().
 
 #include <string>
+#include <variant>
 #include <vector>
-
-#include "glomers/json.hpp"
 
 namespace glomers {
 
-/// A command-line option. Its default determines its type: number, string, or flag (`false`).
+/// A command-line option: a flag, or an option that takes a number or a string.
 struct Option {
-  std::string name;  ///< with its dashes: "--durable"
-  Json value;        ///< the default
+  std::string name;                                           ///< with its dashes: "--durable"
+  std::variant<bool*, int*, double*, std::string*> variable;  ///< initially holds the default
   std::string help;
 };
 
-/// Returns an object with the value of each option by its name. For --help, prints the description
-/// and the options, and exits with status 0. For invalid arguments, exits with status 254.
-Json parse_options(int argc, char** argv, const std::string& description,
+/// Stores the options in their variables. For --help, prints the description and the options, and
+/// exits with status 0. For an unknown option or an invalid value, exits with status 254.
+///
+/// An argument that does not begin with '-' is logged and ignored, because Maelstrom passes a node
+/// every word that it does not recognize.
+void parse_options(int argc, char** argv, const std::string& description,
                    const std::vector<Option>& options = {});
 
 /// Unless the condition holds, prints the requirement and exits with status 254:

@@ -2,18 +2,18 @@
 
 #include "tests/catch.hpp"
 #include "tests/common/process.hpp"
-#include "tests/eddy/check/text.hpp"
 #include "tests/errors.hpp"
 
 using namespace glomers;
-using eddy::contains;
 
 namespace {
 
 /// A program that runs as the only node.
 struct SingleNode : Process {
-  explicit SingleNode(const std::string& program) : Process({BUILD "/" + program}) {
-    request({{"type", "init"}, {"node_id", "n0"}, {"node_ids", {"n0"}}});
+  explicit SingleNode(const std::string& program, std::vector<std::string> arguments = {})
+      : Process((arguments.insert(arguments.begin(), BUILD "/" + program), arguments)) {
+    REQUIRE(request({{"type", "init"}, {"node_id", "n0"}, {"node_ids", {"n0"}}}).at("type") ==
+            "init_ok");
   }
 
   /// Returns the body of the next message that the node sends.
@@ -43,14 +43,25 @@ TEST_CASE("each solution has a --help") {
   }
 }
 
+TEST_CASE("the stray words of Fly.io's command for 6c are logged, but a misspelt option is fatal") {
+  for (const std::string program :
+       {"txn_rw_register/txn_rw_register", "txn_rw_register/simple_txn_rw_register"}) {
+    SingleNode node(program, {"\u2013-nemesis", "partition"});
+    node.close_input();
+    CHECK(node.wait() == 0);
+    CHECK_THAT(node.read_errors(), ContainsSubstring("ignored the argument 'partition'"));
+    CHECK(Process({BUILD "/" + program, "--durabel"}).wait() == 254);
+  }
+}
+
 TEST_CASE("the solutions explain the options that they refuse") {
   Process kafka({BUILD "/kafka_log/kafka_log", "--acks", "some"});
   CHECK(kafka.wait() == 254);
-  CHECK(contains(kafka.read_errors(), "stored or local"));
+  CHECK_THAT(kafka.read_errors(), ContainsSubstring("stored or local"));
 
   Process broadcast({BUILD "/broadcast/broadcast", "--within-ms", "0"});
   CHECK(broadcast.wait() == 254);
-  CHECK(contains(broadcast.read_errors(), "from 1 to 60000"));
+  CHECK_THAT(broadcast.read_errors(), ContainsSubstring("from 1 to 60000"));
 }
 
 TEST_CASE("the simple solutions refuse malformed requests") {

@@ -5,13 +5,15 @@
 using namespace glomers;
 
 int main(int argc, char** argv) {
-  const Json options =
-      parse_options(argc, argv, "A node for the tests of the runtime.",
-                    {{"--reply", "echo_ok", "The type of the reply to echo"},
-                     {"--reply-limit-ms", 3.6e6, "Age at which requests get no reply any more"}});
+  std::string type = "echo_ok";
+  double reply_limit_ms = 3.6e6;
+  parse_options(
+      argc, argv, "A node for the tests of the runtime.",
+      {{"--reply", &type, "The type of the reply to echo"},
+       {"--reply-limit-ms", &reply_limit_ms, "Age at which requests get no reply any more"}});
   Node node;
-  node.set_reply_limit(from_ms(options.at("--reply-limit-ms")));
-  node.on("echo", [&node, type = options.at("--reply")](const Message& request) {
+  node.set_reply_limit(from_ms(reply_limit_ms));
+  node.on("echo", [&](const Message& request) {
     node.reply(request, {{"type", type}, {"value", request.body.at("value")}});
   });
   node.on("later", [&node](const Message& request) {

@@ -5,10 +5,8 @@
 #include "glomers/time.hpp"
 #include "tests/catch.hpp"
 #include "tests/common/process.hpp"
-#include "tests/eddy/check/text.hpp"
 
 using namespace glomers;
-using eddy::contains;
 
 namespace {
 
@@ -79,7 +77,7 @@ TEST_CASE("a line that is not a message is logged and ignored") {
   CHECK(p.wait() == 0);
   const std::string errors = p.read_errors();
   CHECK(std::count(errors.begin(), errors.end(), '\n') == 5);
-  CHECK(contains(errors, "n0: ignored input: "));
+  CHECK_THAT(errors, ContainsSubstring("n0: ignored input: "));
 }
 
 TEST_CASE("the last line needs no newline") {
@@ -99,7 +97,7 @@ TEST_CASE("the node ends with its input, and ignores an incomplete message") {
   CHECK(p.read_body().at("value") == "x");
   CHECK(p.read_line().empty());
   CHECK(p.wait() == 0);
-  CHECK(contains(p.read_errors(), "ignored input"));
+  CHECK_THAT(p.read_errors(), ContainsSubstring("ignored input"));
 }
 
 TEST_CASE("timers run while there is no input") {
@@ -172,7 +170,7 @@ TEST_CASE("--help prints the options and ends with status 0") {
   for (const std::string line :
        {"Usage: runtime_node [options]", "", "A node for the tests of the runtime.",
         "Exchanges Maelstrom messages on stdin and stdout.", "",
-        "Options:", "  --reply VALUE (default: \"echo_ok\")"})
+        "Options:", "  --reply VALUE (default: echo_ok)"})
     CHECK(p.read_line() == line);
   CHECK(p.wait() == 0);
 }
@@ -180,7 +178,7 @@ TEST_CASE("--help prints the options and ends with status 0") {
 TEST_CASE("invalid arguments are explained, and end the node with status 254") {
   const std::pair<std::vector<std::string>, std::string> cases[] = {
       {{"--unknown"}, "unknown option '--unknown'"},
-      {{"surplus"}, "unknown option 'surplus'"},
+      {{"-reply"}, "unknown option '-reply'"},
       {{"--reply"}, "--reply needs a value"},
       {{"--reply-limit-ms", "1s"}, "--reply-limit-ms needs a number, not '1s'"},
       {{"--reply-limit-ms", ""}, "--reply-limit-ms needs a number, not ''"}};
@@ -189,8 +187,8 @@ TEST_CASE("invalid arguments are explained, and end the node with status 254") {
     CHECK(p.wait() == 254);
     CHECK(p.read_line().empty());
     const std::string errors = p.read_errors();
-    CHECK(contains(errors, error));
-    CHECK(contains(errors, "see --help"));
+    CHECK_THAT(errors, ContainsSubstring(error));
+    CHECK_THAT(errors, ContainsSubstring("see --help"));
   }
 }
 
@@ -199,5 +197,5 @@ TEST_CASE("a broken invariant ends the node with status 255") {
   p.write(request(2, {{"type", "break"}}) + echo(3, "x"));
   CHECK(p.wait() == 255);
   CHECK(p.read_line().empty());
-  CHECK(contains(p.read_errors(), "broken invariant: a node is whole"));
+  CHECK_THAT(p.read_errors(), ContainsSubstring("broken invariant: a node is whole"));
 }

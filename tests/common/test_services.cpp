@@ -3,8 +3,8 @@
 #include "glomers/services.hpp"
 #include "glomers/testing.hpp"
 #include "tests/catch.hpp"
-#include "tests/eddy/cluster/services.hpp"
 #include "tests/errors.hpp"
+#include "tests/kv_models.hpp"
 
 using namespace glomers;
 
@@ -14,7 +14,7 @@ namespace {
 struct Client {
   Client() {
     t.init("n0", {"n0"});
-    t.use("lin-kv", [this, service = eddy::lin_kv()](const Message& request) mutable {
+    t.use("lin-kv", [this, service = lin_kv_model()](const Message& request) mutable {
       if (is_refusing) return std::optional(error_body(ErrorCode::temporarily_unavailable));
       return service(request);
     });

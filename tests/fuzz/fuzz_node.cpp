@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "glomers/testing.hpp"
-#include "tests/eddy/cluster/services.hpp"
+#include "tests/kv_models.hpp"
 #include "tests/solutions.hpp"
 
 using namespace glomers;
@@ -19,8 +19,8 @@ namespace {
 
 struct Subject {
   explicit Subject(const Install& install) : node(install) {
-    node.use("lin-kv", eddy::lin_kv());
-    node.use("seq-kv", eddy::seq_kv(Random(1)));
+    node.use("lin-kv", lin_kv_model());
+    node.use("seq-kv", seq_kv_model(Random(1)));
   }
 
   std::vector<Message> take_output() {

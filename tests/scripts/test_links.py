@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """test_links.py ROOT: checks that links in the documents lead to files and headings that exist, and so do paths
-such as `directory/file` in ARCHITECTURE.md and CONTRIBUTING.md."""
+such as `directory/file` in ARCHITECTURE.md and CONTRIBUTING.md. In a tree without tests/eddy, links into that
+directory go unchecked."""
 import pathlib
 import re
 import sys
 
-root = pathlib.Path(sys.argv[1])
+root = pathlib.Path(sys.argv[1]).resolve()
+eddy = root / "tests/eddy"
 
 
 def prose_of(document):
@@ -20,6 +22,8 @@ def anchors_of(document):
 def is_dead(document, link):
     path, _, anchor = link.partition("#")
     target = document.parent / path if path else document
+    if not eddy.exists() and target.resolve().is_relative_to(eddy):
+        return False
     return not target.exists() or (anchor and anchor not in anchors_of(target))
 
 
@@ -34,6 +38,6 @@ for document in documents:
 for name in "ARCHITECTURE.md", "CONTRIBUTING.md":
     for path in re.findall(r"`([\w./-]*/[\w./-]*)`", prose_of(root / name)):
         # Names in capitals are placeholders.
-        if not re.search("[A-Z]{3}|^build/|^/", path) and not (root / path).exists():
+        if not re.search("[A-Z]{3}|^build/|^/", path) and is_dead(root / name, path):
             dead.append(f"{name}: {path}")
 sys.exit("\n".join(dead) or 0)

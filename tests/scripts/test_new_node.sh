@@ -18,8 +18,8 @@ fails_with "new_node.sh NAME: "
 fails_with "lower-case" My-Node
 fails_with "echo/ already exists" echo
 cp CMakeLists.txt CMakeLists.before
-fails_with "Choose another name" lin_kv  # an example
-[[ ! -e lin_kv ]]
+fails_with "Choose another name" g_set  # an example
+[[ ! -e g_set ]]
 cmp CMakeLists.txt CMakeLists.before
 
 scripts/new_node.sh two_words
@@ -39,4 +39,5 @@ END
 cmake -B build-alone -DCMAKE_PREFIX_PATH="$installed" -DCMAKE_CXX_FLAGS=-O0 -DCMAKE_UNITY_BUILD=ON
 cmake --build build-alone --parallel 2
 ctest --test-dir build-alone -R two_words_test --no-tests=error --output-on-failure
-"$installed/bin/eddy" test -w echo --simulate --bin build-alone/two_words/two_words --node-count 2 --time-limit 5
+[[ ! -e $installed/bin/eddy ]] ||
+  "$installed/bin/eddy" test -w echo --simulate --bin build-alone/two_words/two_words --node-count 2 --time-limit 5

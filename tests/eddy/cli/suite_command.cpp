@@ -20,7 +20,7 @@
 
 namespace eddy {
 
-extern const char* const challenge_parts;  ///< challenge.txt, embedded by the build
+extern const char* const challenge_parts;  ///< scripts/challenges.txt, embedded by the build
 
 namespace {
 

@@ -8,21 +8,6 @@
 
 namespace eddy {
 
-/// Draws from the exponential distribution with mean 1. Uses von Neumann's method, which only
-/// compares numbers, because the last bits of std::log() differ between platforms.
-inline double exponential(Random& random) {
-  for (double whole = 0;; ++whole) {
-    const double first = random.uniform();
-    double last = first;
-    bool odd = true;
-    for (double next = random.uniform(); next < last; next = random.uniform()) {
-      last = next;
-      odd = !odd;
-    }
-    if (odd) return whole + first;
-  }
-}
-
 /// A random delay, such as a message's latency or a late wake-up.
 struct Latency {
   /// constant: always the mean. uniform: from 0 to twice the mean.
@@ -34,7 +19,7 @@ struct Latency {
   Time draw(Random& random) const {
     if (distribution == Distribution::uniform) return random.between(Time(0), 2 * mean);
     if (distribution == Distribution::constant) return mean;
-    return Time(static_cast<Time::rep>(exponential(random) * static_cast<double>(mean.count())));
+    return Time(static_cast<Time::rep>(random.exponential() * static_cast<double>(mean.count())));
   }
 };
 

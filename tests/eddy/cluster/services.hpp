@@ -2,24 +2,12 @@
 
 // Maelstrom's services: three key-value stores and a timestamp oracle that nodes can call.
 
-#include <functional>
-#include <optional>
-
 #include "tests/eddy/cluster/network.hpp"
+#include "tests/kv_models.hpp"
 
 namespace eddy {
 
-/// Returns the body of the reply without in_reply_to, or nullopt if the service does not support
-/// the request's type. Missing fields count as null.
-using Service = std::function<std::optional<Json>(const Message& request)>;
-
-/// A linearizable key-value map.
-Service lin_kv();
-
-/// A sequentially consistent key-value map. Requests that change nothing may see an earlier state,
-/// but never one before the last state that this client has seen (unless that was 32 or more
-/// writes ago). All others see the newest state.
-Service seq_kv(Random random);
+using Service = glomers::TestNode::Service;
 
 /// An eventually consistent key-value map: two replicas, which are merged at random times. The last
 /// write wins, by Lamport time.

@@ -281,9 +281,9 @@ const std::vector<std::string>& bug_names() {
 }  // namespace eddy
 
 int main(int argc, char** argv) {
-  const glomers::Json options = glomers::parse_options(
-      argc, argv, "A node with a bug, for the tests of eddy.", {{"--bug", "none", "The bug"}});
-  const std::string bug = options.at("--bug");
+  std::string bug = "none";
+  glomers::parse_options(argc, argv, "A node with a bug, for the tests of eddy.",
+                         {{"--bug", &bug, "The bug"}});
   const auto& names = eddy::bug_names();
   glomers::require_option(std::find(names.begin(), names.end(), bug) != names.end(),
                           "--bug: there is no bug '" + bug + "'");

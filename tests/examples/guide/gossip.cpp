@@ -13,10 +13,10 @@ struct Gossip {
 };
 
 int main(int argc, char** argv) {
-  const Json options = parse_options(argc, argv, "A set that spreads by gossip.",
-                                     {{"--interval-ms", 500, "Time between two rounds"}});
-  const Time interval = from_ms(options.at("--interval-ms"));
-  require_option(interval >= 1ms, "--interval-ms must be at least 1");
+  int interval_ms = 500;
+  parse_options(argc, argv, "A set that spreads by gossip.",
+                {{"--interval-ms", &interval_ms, "Time between two rounds"}});
+  require_option(interval_ms >= 1, "--interval-ms must be at least 1");
 
   Node node;
   std::set<int> elements;
@@ -29,7 +29,7 @@ int main(int argc, char** argv) {
   });
 
   node.on_init([&] {
-    node.every(interval, [&] {
+    node.every(from_ms(interval_ms), [&] {
       for (const std::string& peer : node.peers()) node.send(peer, to_body(Gossip{elements}));
     });
   });

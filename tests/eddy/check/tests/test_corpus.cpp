@@ -1,5 +1,5 @@
-// Every labelled history of tests/data must get the result that Maelstrom's checker gave it, and be
-// recognized as one of its workload.
+// Every labelled history of tests/eddy/corpus must get the result that Maelstrom's checker gave it,
+// and be recognized as one of its workload.
 
 #include <algorithm>
 #include <cmath>

@@ -89,7 +89,7 @@ TEST_CASE("the examples of history-format.md are valid histories") {
 
 TEST_CASE("the code of custom-workloads.md is that of the example") {
   const CommandLine eddy;
-  const std::string example = eddy.text_of(SOURCE "/tests/examples/python/bank.py");
+  const std::string example = eddy.text_of(SOURCE "/tests/eddy/examples/python/bank.py");
   const auto blocks =
       code_blocks(eddy.text_of(SOURCE "/tests/eddy/docs/custom-workloads.md"), "python");
   CHECK(blocks.size() == 1);

@@ -3,7 +3,7 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/cluster/nemesis.hpp"
-#include "tests/linked_host.hpp"
+#include "tests/eddy/cluster/tests/test_linked_host.hpp"
 
 using namespace eddy;
 

@@ -1,7 +1,5 @@
-#include <map>
-#include <set>
-
 #include "tests/catch.hpp"
+#include "tests/common/kv_requests.hpp"
 #include "tests/cpu_time.hpp"
 #include "tests/eddy/cluster/services.hpp"
 #include "tests/errors.hpp"
@@ -9,30 +7,10 @@
 using namespace eddy;
 using glomers::error_code;
 using glomers::ErrorCode;
+using glomers::lin_kv_model;
+using namespace glomers::kv_requests;
 
 namespace {
-
-Json ask(Service& service, const std::string& client, const Json& body) {
-  return service({client, "service", body}).value();
-}
-
-Json read(const Json& key) {
-  return {{"type", "read"}, {"key", key}};
-}
-
-Json write(const Json& key, const Json& value) {
-  return {{"type", "write"}, {"key", key}, {"value", value}};
-}
-
-Json cas(const Json& key, const Json& from, const Json& to, bool create = false) {
-  return {
-      {"type", "cas"}, {"key", key}, {"from", from}, {"to", to}, {"create_if_not_exists", create}};
-}
-
-/// The value of k that a client reads; -1 if there is no k yet.
-int value_of_k(Service& kv, const std::string& client) {
-  return ask(kv, client, read("k")).value("value", -1);
-}
 
 /// A network with the services and a node that collects the replies to it.
 struct ServiceUser {
@@ -59,95 +37,16 @@ struct ServiceUser {
 
 }  // namespace
 
-TEST_CASE("lin-kv returns the last value, or Maelstrom's errors") {
-  Service kv = lin_kv();
-  const Json missing = ask(kv, "n0", read("k"));
-  CHECK(error_code(missing) == ErrorCode::key_does_not_exist);
-  CHECK(missing["text"] == "key does not exist");
-  CHECK(ask(kv, "n0", write("k", 5)) == Json{{"type", "write_ok"}});
-  CHECK(ask(kv, "n1", read("k")) == Json{{"type", "read_ok"}, {"value", 5}});
-  const Json differs = ask(kv, "n0", cas("k", 1, 2));
-  CHECK(error_code(differs) == ErrorCode::precondition_failed);
-  CHECK(differs["text"] == "current value 5 is not 1");
-  CHECK(ask(kv, "n0", cas("k", 5, 6))["type"] == "cas_ok");
-  CHECK(ask(kv, "n0", read("k"))["value"] == 6);
-}
-
-TEST_CASE("cas creates a key only if it is asked to") {
-  Service kv = lin_kv();
-  CHECK(error_code(ask(kv, "n0", cas("k", 0, 1))) == ErrorCode::key_does_not_exist);
-  CHECK(ask(kv, "n0", cas("k", 0, 1, true))["type"] == "cas_ok");
-  Service lww = lww_kv(Random(3));
-  CHECK(error_code(ask(lww, "n0", cas("k", 0, 1, true))) == ErrorCode::key_does_not_exist);
-}
-
-TEST_CASE("keys and values are any JSON, and of different types they differ") {
-  Service kv = lin_kv();
-  ask(kv, "n0", write(1, 1));
-  ask(kv, "n0", write("1", "string"));
-  ask(kv, "n0", write({{"a", 1}}, Json::array({1, nullptr})));
-  CHECK(ask(kv, "n0", read("1"))["value"] == "string");
-  CHECK(ask(kv, "n0", read({{"a", 1}}))["value"] == Json::array({1, nullptr}));
-  CHECK(error_code(ask(kv, "n0", read(1.0))) == ErrorCode::key_does_not_exist);
-  CHECK(error_code(ask(kv, "n0", cas(1, 1.0, 2))) == ErrorCode::precondition_failed);
-}
-
-TEST_CASE("a missing field counts as null") {
-  Service kv = lin_kv();
-  CHECK(ask(kv, "n0", {{"type", "write"}, {"key", "k"}})["type"] == "write_ok");
-  CHECK(ask(kv, "n0", {{"type", "cas"}, {"key", "k"}, {"to", 3}})["type"] == "cas_ok");
-  CHECK(ask(kv, "n0", read("k"))["value"] == 3);
-}
-
 TEST_CASE("a service ignores requests that it does not know") {
-  for (const Service& service : {lin_kv(), seq_kv(Random(3)), lww_kv(Random(3)), lin_tso()})
+  for (const Service& service :
+       {lin_kv_model(), seq_kv_model(Random(3)), lww_kv(Random(3)), lin_tso()})
     for (const Json& body : {Json{{"type", "delete"}, {"key", "k"}}, Json("read"), Json(nullptr)})
       CHECK(!service({"n0", "service", body}));
 }
 
-TEST_CASE("seq-kv shows a client its own writes") {
-  Service kv = seq_kv(Random(3));
-  for (int i = 0; i < 100; ++i) {
-    ask(kv, "n0", write("a", i));
-    ask(kv, "n1", write("b", i));
-    REQUIRE(ask(kv, "n0", read("a"))["value"] == i);
-  }
-}
-
-TEST_CASE("seq-kv may show old values, but never goes back") {
-  Service kv = seq_kv(Random(3));
-  std::set<int> lags;
-  int last = -1;
-  for (int i = 0; i <= 300; ++i) {
-    ask(kv, "writer", write("k", i));
-    const int seen = value_of_k(kv, "reader");
-    REQUIRE(seen >= last);
-    last = seen;
-    lags.insert(i - seen);
-  }
-  CHECK(lags.size() > 3);
-  CHECK(lags.count(0) == 1);
-  for (int i = 0; i < 20; ++i) value_of_k(kv, "reader");
-  CHECK(value_of_k(kv, "reader") == 300);
-}
-
-TEST_CASE("seq-kv chooses each allowed state with the same probability") {
-  std::map<int, int> seen;
-  for (std::uint64_t seed = 0; seed < 3000; ++seed) {
-    Service kv = seq_kv(Random(seed));
-    for (int i = 0; i < 3; ++i) ask(kv, "writer", write("k", i));
-    ++seen[value_of_k(kv, "reader")];
-  }
-  REQUIRE(seen.size() == 4);  // the first state has no k
-  for (const auto& [value, count] : seen) CHECK((count > 600 && count < 900));
-}
-
-TEST_CASE("a change in seq-kv applies to the newest state") {
-  Service kv = seq_kv(Random(3));
-  for (int i = 0; i < 100; ++i) ask(kv, "n0", write("k", i));
-  // Each of these clients could be shown the state in which k is 90.
-  for (int i = 0; i < 100; ++i)
-    REQUIRE(error_code(ask(kv, "m" + std::to_string(i), cas("k", 90, 91))));
+TEST_CASE("cas creates no key in lww-kv") {
+  Service lww = lww_kv(Random(3));
+  CHECK(error_code(ask(lww, "n0", cas("k", 0, 1, true))) == ErrorCode::key_does_not_exist);
 }
 
 TEST_CASE("the replicas of lww-kv disagree for a while, until the later write wins") {
@@ -177,7 +76,7 @@ TEST_CASE("a request costs as much in a large store as in a small one", "[.slow]
         ask(kv, "n0", read(key));
       }
   };
-  for (const Service& kv : {lin_kv(), seq_kv(Random(3)), lww_kv(Random(3))})
+  for (const Service& kv : {lin_kv_model(), seq_kv_model(Random(3)), lww_kv(Random(3))})
     CHECK(cpu_time_ratio([&] { use(kv, 1'000); }, [&] { use(kv, 4'000); }, 8) < 8);
 }
 

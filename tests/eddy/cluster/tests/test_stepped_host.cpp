@@ -2,7 +2,7 @@
 #include <cmath>
 
 #include "tests/catch.hpp"
-#include "tests/linked_host.hpp"
+#include "tests/eddy/cluster/tests/test_linked_host.hpp"
 
 namespace eddy {
 namespace {

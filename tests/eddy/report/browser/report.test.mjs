@@ -1,4 +1,4 @@
-// End-to-end tests of the reports that scripts/test_report.sh generates. $REPORTS has one
+// End-to-end tests of the reports that tests/eddy/scripts/test_report.sh generates. $REPORTS has one
 // subdirectory per report.
 
 import assert from "node:assert/strict";

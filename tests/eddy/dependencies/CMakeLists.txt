@@ -1,0 +1,21 @@
+# The libraries that only eddy needs. This project's compiler options do not apply to them.
+set_directory_properties(PROPERTIES COMPILE_OPTIONS "" LINK_OPTIONS "")
+set(CMAKE_UNITY_BUILD OFF)
+
+FetchContent_Declare(fmt
+  URL https://github.com/fmtlib/fmt/releases/download/10.2.1/fmt-10.2.1.zip
+  URL_HASH SHA256=312151a2d13c8327f5c9c586ac6cf7cddc1658e8f53edae0ec56509c8fa516c9
+  FIND_PACKAGE_ARGS 9 GLOBAL)
+FetchContent_Declare(ZLIB
+  URL https://github.com/madler/zlib/releases/download/v1.3.1/zlib-1.3.1.tar.gz
+  URL_HASH SHA256=9a93b2b7dfdac77ceba5a558a580e74667dd6fede4585b91eefb60f03b72df23
+  FIND_PACKAGE_ARGS GLOBAL)
+
+if(NOT APPLE)  # every Mac has zlib
+  set(ZLIB_USE_STATIC_LIBS ${GLOMERS_STATIC})
+endif()
+FetchContent_MakeAvailable(fmt ZLIB)
+if(NOT TARGET ZLIB::ZLIB)  # downloaded: its own build does not define this target
+  target_include_directories(zlibstatic SYSTEM INTERFACE ${zlib_SOURCE_DIR} ${zlib_BINARY_DIR})
+  add_library(ZLIB::ZLIB ALIAS zlibstatic)
+endif()

@@ -1,0 +1,75 @@
+#!/usr/bin/python3 -B
+"""Tests of the examples that run real software. They use $EDDY, or else build/eddy."""
+
+import importlib.util
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).parent / "servers"))
+from test_tunnel import EDDY, skip_if_forbidden
+
+HERE = pathlib.Path(__file__).resolve().parent
+TEST = ("test --simulate --strict --concurrency 4n --rate 10 --latency 5 --time-limit 10 "
+        "--nemesis-interval 3")
+VIOLATION = "not-linearizable|missing-key"
+INSTALL = "is not installed: run tests/eddy/scripts/setup_real_software.sh"
+
+
+class ExampleTest(unittest.TestCase):
+    node = None
+    setUpClass = staticmethod(skip_if_forbidden)
+
+    def eddy(self, command, status):
+        """Requires this exit status. Returns eddy's output, and the history if it saved one."""
+        name, *options = command.split()
+        with tempfile.TemporaryDirectory() as store:
+            done = subprocess.run([EDDY, name, "-w", "lin-kv", "--bin", self.node, "--seed", "1",
+                                   "--node-count", "3", "--no-shrink", "--store", store, *options],
+                                  capture_output=True, text=True)
+            self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+            history = pathlib.Path(store, "latest/history.jsonl")
+            return done.stdout, history.exists() and history.read_text()
+
+    def check_passes_and_repeats(self, faults):
+        test = f"{TEST} --nemesis {faults}"
+        _, history = self.eddy(test, status=0)
+        self.assertGreater(history.count('"type":"ok"'), 20)
+        self.assertTrue(self.eddy(test, status=0)[1] == history)
+
+
+@unittest.skipUnless(shutil.which("etcd"), f"etcd {INSTALL}")
+class EtcdTest(ExampleTest):
+    node = HERE / "servers/etcd.py"
+
+    def test_passes_and_repeats(self):
+        self.check_passes_and_repeats("partition,loss,power-failure")
+
+    def test_fails_with_serializable_reads(self):
+        sweep = f"{TEST} --nemesis partition --seeds 10 --jobs 1 -- --serializable"
+        self.assertRegex(self.eddy(sweep, status=1)[0], f"why +({VIOLATION})")
+
+
+# Without the library, Python finds the example's directory, which has the same name but no origin.
+@unittest.skipUnless(importlib.util.find_spec("pysyncobj").origin, f"PySyncObj {INSTALL}")
+class PySyncObjTest(ExampleTest):
+    node = HERE / "pysyncobj/node.py"
+
+    def test_passes_and_repeats(self):
+        self.check_passes_and_repeats("partition,loss,pause")
+
+    def test_fails_only_with_compaction(self):
+        output, _ = self.eddy("fuzz --seeds 200 --jobs 1 -- --compact", status=1)
+        # The same bug can also leave a node with an empty log.
+        failure = re.search(rf"failed +seed (\d+): ({VIOLATION}|.*IndexError)", output)
+        self.assertTrue(failure, output)
+        output, _ = self.eddy(f"fuzz --seeds {failure[1]}", status=0)
+        self.assertIn(f"{failure[1]} passed", output)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -1,0 +1,53 @@
+# The nodes, the replication engines and Raft with all mutants of the catalogue, and the program that
+# hunts them.
+set(catalogue ${CMAKE_CURRENT_SOURCE_DIR}/catalogue.txt)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogue})
+file(STRINGS ${catalogue} sources REGEX "^file ")
+list(TRANSFORM sources REPLACE "^file +" "")
+set(root ${CMAKE_CURRENT_BINARY_DIR}/instrumented)
+list(TRANSFORM sources PREPEND ${root}/ OUTPUT_VARIABLE instrumented)
+list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/)
+
+add_executable(instrument instrument.cpp catalogue.cpp)
+add_custom_command(OUTPUT ${instrumented}
+  COMMAND instrument ${catalogue} ${PROJECT_SOURCE_DIR} ${root}
+  DEPENDS instrument ${catalogue} ${sources}
+  COMMENT "Adding the mutants to the sources"
+  VERBATIM)
+add_custom_target(instrumented DEPENDS ${instrumented})
+
+# The whole library, so that the linker takes nothing from the originals. Headers have mutants too.
+set(library ${PROJECT_SOURCE_DIR}/common/glomers)
+set(engines ${root}/common/glomers/replication)
+add_library(mutant_library STATIC ${root}/common/glomers/node.cpp ${engines}/link.cpp
+  ${engines}/replica.cpp ${engines}/send_policy.cpp ${engines}/shared_log.cpp
+  ${library}/replication/log_format.cpp
+  ${library}/body.cpp ${library}/json.cpp ${library}/message.cpp ${library}/options.cpp
+  ${library}/runtime.cpp ${library}/services.cpp ../examples/raft/storage.cpp
+  ${root}/tests/eddy/examples/raft/raft.cpp ${root}/tests/eddy/examples/raft/replicated_state.cpp)
+add_dependencies(mutant_library instrumented)
+target_include_directories(mutant_library BEFORE
+  PUBLIC ${root}/common ${root} ${PROJECT_SOURCE_DIR}/common)
+target_link_libraries(mutant_library PUBLIC nlohmann_json::nlohmann_json)
+
+# echo has nothing but its main(), so it runs as a process. The other nodes are linked.
+add_executable(mutant_echo ${root}/echo/echo.cpp)
+target_link_libraries(mutant_echo PRIVATE mutant_library)
+
+# For `eddy fuzz`: see README.md.
+add_executable(mutant_lin_kv ../examples/lin_kv/main.cpp)
+target_link_libraries(mutant_lin_kv PRIVATE mutant_library)
+
+add_executable(eddy_mutants main.cpp catalogue.cpp ../../solutions.cpp
+  ${root}/kafka_log/kafka_log.cpp ${root}/kafka_log/durable_broker.cpp
+  ${root}/kafka_log/leaderless_broker.cpp)
+target_include_directories(eddy_mutants BEFORE PRIVATE ${root}/common ${root})
+target_link_libraries(eddy_mutants PRIVATE mutant_library eddy_cli)
+target_compile_definitions(eddy_mutants PRIVATE
+  MUTANTS_CATALOGUE="${catalogue}" BUILD="${PROJECT_BINARY_DIR}")
+add_dependencies(eddy_mutants mutant_echo challenges lin_kv)
+
+add_dependencies(slow_tests eddy_mutants)
+slow_test(mutants eddy_mutants)
+slow_test(mutants_explored eddy_mutants --explore)
+set_tests_properties(mutants mutants_explored PROPERTIES PROCESSORS 2)
