@@ -16,6 +16,5 @@ int main(int argc, char** argv) {
 
   Node node;
   Broadcast broadcast(node, is_durable, from_ms(latency_budget_ms));
-  const Guarantees guarantees = {is_durable ? CrashTolerance::durable : CrashTolerance::survivors};
-  return node.run({.guarantees = guarantees, .becomes_quiescent = true});
+  return node.run();
 }

@@ -61,5 +61,5 @@ int main(int argc, char** argv) {
   node.on("read", [&](const Message& request) {
     node.reply(request, {{"type", "read_ok"}, {"messages", values}});
   });
-  return node.run({.guarantees = Guarantees{CrashTolerance::none}, .becomes_quiescent = true});
+  return node.run();
 }

@@ -28,8 +28,7 @@ class GCounter {
   /// Keeps a node's total below 2^53 for at least two million adds.
   static constexpr std::int64_t max_delta = std::int64_t{1} << 32;
 
-  /// How long reads use the cached totals. Refreshing them costs two messages per node, and eddy's
-  /// strict mode expects an add to be visible within 5 s.
+  /// How long reads use the cached totals. Refreshing them costs two messages per node.
   static constexpr Time max_cache_age = 3s;
 
   /// How long a read waits for seq-kv before it settles for the cached totals. It must be answered

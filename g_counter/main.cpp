@@ -6,5 +6,5 @@ int main(int argc, char** argv) {
   parse_options(argc, argv, "Maintains a grow-only counter in seq-kv.");
   Node node;
   GCounter counter(node);
-  return node.run({.guarantees = Guarantees{CrashTolerance::durable}, .becomes_quiescent = true});
+  return node.run();
 }

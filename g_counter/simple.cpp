@@ -50,5 +50,5 @@ int main(int argc, char** argv) {
   node.on("gossip", [&](const Message& message) {
     known = std::max(known, read_uint53(message.body.at("sum"), "sum"));
   });
-  return node.run({.guarantees = Guarantees{CrashTolerance::survivors}});
+  return node.run();
 }

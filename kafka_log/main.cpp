@@ -15,6 +15,5 @@ int main(int argc, char** argv) {
   Node node;
   kafka::serve(node,
                is_local ? kafka::make_leaderless_broker(node) : kafka::make_durable_broker(node));
-  const Guarantees guarantees = {is_local ? CrashTolerance::none : CrashTolerance::durable};
-  return node.run({.guarantees = guarantees, .becomes_quiescent = true});
+  return node.run();
 }

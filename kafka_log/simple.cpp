@@ -72,5 +72,5 @@ int main(int argc, char** argv) {
       node.reply(request, {{"type", "list_committed_offsets_ok"}, {"offsets", offsets}});
     });
   });
-  return node.run({.guarantees = Guarantees{CrashTolerance::durable}, .becomes_quiescent = true});
+  return node.run();
 }

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """Compares each optimized solution with a simple one, its yardstick, in virtual time.
 
-Each cell of the grid is one `eddy test --simulate` of either program: 20 s of load from two clients
+Each cell of the grid is one `eddy test --lockstep` of either program: 20 s of load from two clients
 per node, with a fault that starts or ends every 5 s on average. The table shows both results as
 "optimized / yardstick": messages and bytes between servers per operation, the median and the 99th
 percentile of a write's latency, and the fraction of operations that succeed.
 
-An optimized mode misses its goal in a cell if it is invalid for the crash tolerance that it declares,
+An optimized mode misses its goal in a cell if it is invalid for its crash tolerance,
 takes more than twice the yardstick's messages or four times its bytes, or succeeds less often by more
 than 0.02. Modes that make a different trade, and rates below 100, only have to be valid. A test is
 inconclusive, and not invalid, if the crashes left nothing to check.
@@ -33,7 +33,8 @@ MIN_HELD_RATE = 100  # batching cannot help at a few operations per second
 FAULTS = ("none", "partition", "kill", "crash-stop", "pause")
 
 # `command` is a path in the build directory, and the node's options.
-Program = collections.namedtuple("Program", "workload command crash_tolerance model", defaults=[None])
+Program = collections.namedtuple("Program", "workload command crash_tolerance model is_quiescent",
+                                 defaults=[None, True])
 Mode = collections.namedtuple("Mode", "optimized yardstick is_held")
 Cell = collections.namedtuple("Cell", "rate faults nodes latency_ms seed")
 
@@ -45,7 +46,7 @@ MODES = {
         Program("broadcast", "broadcast/broadcast --durable", "durable"), SIMPLE_BROADCAST, False),
     "counter": Mode(
         Program("g-counter", "g_counter/g_counter", "durable"),
-        Program("g-counter", "g_counter/simple_g_counter", "survivors"), True),
+        Program("g-counter", "g_counter/simple_g_counter", "survivors", is_quiescent=False), True),
     "kafka": Mode(Program("kafka", "kafka_log/kafka_log", "durable"), SIMPLE_KAFKA, True),
     "kafka-local": Mode(Program("kafka", "kafka_log/kafka_log --acks local", "none"), SIMPLE_KAFKA, False),
     "txn": Mode(
@@ -122,15 +123,17 @@ def kills_nodes(cell):
 
 def eddy_command(build, program, cell):
     path, *node_options = program.command.split()
-    command = [build / "eddy", "test", "--simulate", "--no-shrink", "-w", program.workload, "--bin", build / path,
+    command = [build / "eddy", "test", "--lockstep", "--no-shrink", "-w", program.workload, "--bin", build / path,
                "--time-limit", 20, "--concurrency", "2n", "--rate", cell.rate, "--node-count", cell.nodes,
                "--latency", cell.latency_ms, "--seed", cell.seed]
     if program.model:
         command += ["--consistency-models", program.model]
     if cell.faults != "none":
         command += ["--nemesis", cell.faults, "--nemesis-interval", 5]
-    if kills_nodes(cell):  # `none` promises nothing, so its verdict is ignored
-        command += ["--crash-tolerance", "durable" if program.crash_tolerance == "durable" else "survivors"]
+    if program.is_quiescent:
+        command += ["--quiescent"]
+    # `none` promises nothing after a crash, so that verdict is ignored.
+    command += ["--crash-tolerance", "durable" if program.crash_tolerance == "durable" else "survivors"]
     return [str(word) for word in command + (["--", *node_options] if node_options else [])]
 
 

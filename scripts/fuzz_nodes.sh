@@ -8,29 +8,36 @@ seed=${1:-1}
 [[ $# -le 1 && $seed =~ ^[0-9]+$ ]] || usage
 scripts/build.sh eddy challenges simple_solutions lin_kv
 
-fuzz() { # seeds, workload, further faults, options
-  echo "== eddy fuzz -w $2 ${*:4}"
-  build/eddy fuzz --seed "$seed" --seeds "$1" -w "$2" --nemesis "default,skew$3" "${@:4}"
+fuzz() { # seeds, workload, crash tolerance, further faults, options
+  local options=(-w "$2" --seed "$seed" --crash-tolerance "$3" --nemesis "default,skew$4" "${@:5}")
+  echo "== eddy fuzz ${options[*]}"
+  build/eddy fuzz --lockstep --seeds "$1" "${options[@]}"
+  # Only a traced node runs the main loop that it uses under Maelstrom.
+  [[ $can_trace == no ]] || build/eddy fuzz --seeds 3 "${options[@]}"
 }
-durable=,services,kill,crash-stop
-fuzz 100 echo ,kill,crash-stop
-fuzz 100 unique-ids ,kill,crash-stop
-fuzz 200 broadcast ,crash-stop
-fuzz 200 broadcast $durable -- --durable
-fuzz 200 g-counter $durable
-fuzz 200 kafka $durable
-fuzz 100 kafka '' -- --acks local
-fuzz 200 txn-rw-register ,crash-stop
-fuzz 200 txn-rw-register $durable -- --durable
-fuzz 100 broadcast '' --bin build/broadcast/simple_broadcast
-fuzz 100 g-counter ,services,crash-stop --bin build/g_counter/simple_g_counter
-fuzz 100 kafka ,kill,crash-stop --bin build/kafka_log/simple_kafka_log
-fuzz 100 txn-rw-register '' --bin build/txn_rw_register/simple_txn_rw_register
-fuzz 100 lin-kv ,kill --bin build/tests/eddy/examples/lin_kv
+can_trace=yes
+build/eddy fuzz -w echo --seed 1 --seeds 1 >/dev/null || { (($? == 254)) && can_trace=no; }
+
+all=,services,kill,crash-stop
+fuzz 100 echo durable ,kill,crash-stop --quiescent
+fuzz 100 unique-ids durable ,kill,crash-stop --quiescent
+fuzz 200 broadcast survivors ,crash-stop --quiescent
+fuzz 200 broadcast durable $all --quiescent -- --durable
+fuzz 200 g-counter durable $all --quiescent
+fuzz 200 kafka durable $all --quiescent
+fuzz 100 kafka none '' --quiescent -- --acks local
+fuzz 200 txn-rw-register survivors ,crash-stop --quiescent --consistency-models causal
+fuzz 200 txn-rw-register durable $all --quiescent --consistency-models strict-serializable -- --durable
+fuzz 100 broadcast none '' --quiescent --bin build/broadcast/simple_broadcast
+fuzz 100 g-counter survivors ,services,crash-stop --bin build/g_counter/simple_g_counter
+fuzz 100 kafka durable ,kill,crash-stop --quiescent --bin build/kafka_log/simple_kafka_log
+fuzz 100 txn-rw-register none '' --quiescent --consistency-models read-committed \
+  --bin build/txn_rw_register/simple_txn_rw_register
+fuzz 100 lin-kv durable ,kill --bin build/tests/eddy/examples/lin_kv
 # Partitions alone allow the strictest check of how soon values must be visible.
 for workload in broadcast g-counter kafka txn-rw-register; do
   for nodes in 3 5 7; do
-    build/eddy test --simulate --strict --seed "$seed" --seeds 30 -w "$workload" --node-count "$nodes" --nemesis partition \
+    build/eddy test --lockstep --quiescent --strict --seed "$seed" --seeds 30 -w "$workload" --node-count "$nodes" --nemesis partition \
       --concurrency 20n --rate 20 --time-limit 20 --latency 50 --latency-dist exponential --consistency-models causal
   done
 done

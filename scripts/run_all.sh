@@ -2,7 +2,7 @@
 # run_all.sh [--simple] [OPTION...]: installs missing dependencies, builds the nodes and runs every
 # challenge.
 #   --simple          run the simple solutions of challenges 3 to 6 instead of the optimized ones
-#   --simulate        run in virtual time, which takes seconds
+#   --lockstep        run in virtual time, which takes seconds
 #   --only PART,...   run only these parts or challenges: 3,5c
 #   --maelstrom PATH  run the tests with Maelstrom
 # `build/eddy suite --help` lists the other options.

@@ -11,8 +11,5 @@ int main(int argc, char** argv) {
 
   Node node;
   Transactions transactions(node, is_durable);
-  const Guarantees guarantees = is_durable
-                                    ? Guarantees{CrashTolerance::durable, "strict-serializable"}
-                                    : Guarantees{CrashTolerance::survivors, "causal"};
-  return node.run({.guarantees = guarantees, .becomes_quiescent = true});
+  return node.run();
 }

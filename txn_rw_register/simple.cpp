@@ -56,6 +56,5 @@ int main(int argc, char** argv) {
     apply(request.body.at("writes"), {read_uint53(request.body.at("time"), "time"), request.src});
     node.reply(request, {{"type", "replicate_ok"}});
   });
-  const Guarantees guarantees = {CrashTolerance::none, "read-committed"};
-  return node.run({.guarantees = guarantees, .becomes_quiescent = true});
+  return node.run();
 }

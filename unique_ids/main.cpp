@@ -6,5 +6,5 @@ int main(int argc, char** argv) {
   parse_options(argc, argv, "Generates unique ids (version 7 UUIDs).");
   Node node;
   UniqueIds ids(node);
-  return node.run({.guarantees = Guarantees{CrashTolerance::durable}, .becomes_quiescent = true});
+  return node.run();
 }

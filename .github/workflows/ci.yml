@@ -34,7 +34,7 @@ jobs:
       - run: cmake -B build -G Ninja -DCMAKE_CXX_COMPILER=${{ matrix.compiler }} -DCMAKE_UNITY_BUILD=OFF -DGLOMERS_WERROR=ON
       - run: cmake --build build -j2
       - run: ctest --test-dir build -j2 -C slow --output-on-failure
-      - run: scripts/run_all.sh --simulate
+      - run: scripts/run_all.sh --lockstep
   # A Mac with Apple's compiler, and 64-bit ARM.
   native:
     runs-on: ${{ matrix.os }}
@@ -52,7 +52,7 @@ jobs:
       - run: cmake -B build -G Ninja
       - run: cmake --build build
       - run: ctest --test-dir build --output-on-failure
-      - run: scripts/run_all.sh --simulate
+      - run: scripts/run_all.sh --lockstep
   # The report page in a headless Chromium.
   report:
     runs-on: ubuntu-latest

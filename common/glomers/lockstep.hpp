@@ -1,36 +1,35 @@
 #pragma once
 
-// Lockstep is the protocol in which eddy runs a node's process in virtual time. The process reads
-// no clock, and does nothing between steps. Node::run() implements it; applications never see it.
+// Lockstep is a protocol with which any simulator can run a node's process in virtual time. The
+// process reads no clock, and does nothing between steps. Node::run() implements it; applications
+// never see it.
 //
-// eddy sets the environment variable below. Each item is then one line on the node's standard input
-// or output. Times are nanoseconds on the node's own clock, and ^^ is the character `mark`.
+// The simulator sets the environment variable below. Each item is then one line on the node's
+// standard input or output. Times are nanoseconds on the node's own clock, and ^^ is the character
+// `mark`. A space follows `ready`, `done` and `broken`.
 //
-//   eddy:  SEED OFFSET           the seed of Node::random(), and the wall clock at time 0
-//   node:  ^^ready DECLARATION   a JSON object with the fields of Declaration and Guarantees
+//   simulator:  SEED OFFSET           the seed of Node::random(), and the wall clock at time 0
+//   node:       ^^ready               the simulator ignores the rest of this line
 //
 // For each step:
 //
-//   eddy:  NOW RECEIVED MESSAGE  the arguments of Node::deliver()
-//      or  NOW                   the argument of Node::advance()
-//   node:  MESSAGE               any number of times
-//          ^^done DUE            when its next timer is due; empty if it has none
-//      or  ^^broken INVARIANT    after an InvariantError; the node then exits
+//   simulator:  NOW RECEIVED MESSAGE  the arguments of Node::deliver()
+//           or  NOW                   the argument of Node::advance()
+//   node:       MESSAGE               any number of times
+//               ^^done DUE            when its next timer is due; empty if it has none
+//           or  ^^broken INVARIANT    after an InvariantError; the node then exits
 
+#include <cstdint>
 #include <string_view>
 
-#include "glomers/declaration.hpp"
-#include "glomers/json.hpp"
+#include "glomers/time.hpp"
 
 namespace glomers {
 
-NLOHMANN_JSON_SERIALIZE_ENUM(CrashTolerance, {{CrashTolerance::none, "none"},
-                                              {CrashTolerance::survivors, "survivors"},
-                                              {CrashTolerance::durable, "durable"}})
+class Node;
 
 namespace lockstep {
 
-/// eddy looks for this name in a program's file to find out whether it supports the protocol.
 inline constexpr const char* variable = "GLOMERS_LOCKSTEP_V1";
 
 /// ASCII's record separator, which JSON text cannot contain.
@@ -39,6 +38,21 @@ inline constexpr char mark = '\x1e';
 inline constexpr std::string_view ready = "ready ";
 inline constexpr std::string_view done = "done ";
 inline constexpr std::string_view broken = "broken ";
+
+/// Whether a simulator has started this process.
+bool is_enabled();
+
+/// The simulator's first line.
+struct Start {
+  std::uint64_t seed;
+  Time wall_clock_offset;
+};
+
+/// Reads that line. Later calls return the same values, as a program may create several nodes.
+Start read_start();
+
+/// Takes steps until the input ends. Returns the exit status, as Node::run() does.
+int run(Node& node);
 
 }  // namespace lockstep
 }  // namespace glomers

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "glomers/body.hpp"
-#include "glomers/declaration.hpp"
 #include "glomers/ensure.hpp"
 #include "glomers/message.hpp"
 #include "glomers/options.hpp"  // so that a node needs to include only this header
@@ -26,9 +25,6 @@ namespace glomers {
 /// replies to a client that has left. So a reply is dropped if its request is older than this. The
 /// margin covers delays that the node does not see.
 constexpr Time default_reply_limit = 3500ms;
-
-/// Marks an exception other than RpcError in the node's log. eddy shows the first such line.
-inline constexpr std::string_view uncaught_exception = "uncaught exception while handling ";
 
 /// How many times a request is sent, and how long each attempt waits for a reply. An attempt also
 /// fails if the reply is temporarily-unavailable or an indefinite error.
@@ -69,8 +65,8 @@ class Node {
   Node();
 
   /// Runs the node on standard input and output until the input ends. Returns the exit status: 0,
-  /// or 255 after an InvariantError. Under eddy, time may be virtual (lockstep.hpp).
-  int run(const Declaration& declaration = {});
+  /// or 255 after an InvariantError. A simulator may supply the time (lockstep.hpp).
+  int run();
 
   /// Registers the handler for a type of message, before init. Each type has only one handler.
   void on(const std::string& type, Handler handler);

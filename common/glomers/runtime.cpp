@@ -1,15 +1,12 @@
-// The main loop of a node's process: the only code that touches standard input, standard output and
-// the clock.
+// The main loop of a node's process in real time: the only code that reads the system's clocks.
 
 #include <poll.h>
 #include <sys/random.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
+#include <chrono>
 #include <cstdio>
-#include <cstdlib>
-#include <ctime>
 #include <stdexcept>
 
 #include "glomers/lockstep.hpp"
@@ -30,33 +27,24 @@ void handle_line(Node& node, std::string_view line, Time now, Time received) {
   }
 }
 
-void print_output(Node& node) {
-  for (const Message& message : node.take_output()) std::puts(to_line(message).c_str());
-}
-
-// Real time
-
 /// The process checks its input at least this often, so it knows how old a message can be.
 constexpr Time max_sleep = 500ms;
 
-/// Avoids std::chrono's clocks, because eddy traces programs that use them, which is slower.
-Time read_clock(clockid_t clock) {
-  timespec time = {};
-  clock_gettime(clock, &time);
-  return time.tv_sec * 1s + time.tv_nsec * 1ns;
-}
-
 /// Returns the time since the program created its node.
 Time now() {
-  static const Time started_at = read_clock(CLOCK_MONOTONIC);
-  return read_clock(CLOCK_MONOTONIC) - started_at;
+  static const auto started_at = std::chrono::steady_clock::now();
+  return std::chrono::steady_clock::now() - started_at;
 }
 
-Node::Options real_time_options() {
-  // Not std::random_device: it may ask the processor, which eddy cannot make repeatable.
+Node::Options process_options() {
+  if (lockstep::is_enabled()) {
+    const lockstep::Start start = lockstep::read_start();
+    return {start.seed, start.wall_clock_offset, log_to_stderr};
+  }
+  // Not std::random_device: it may ask the processor, which no tracer can make repeatable.
   std::uint64_t seed = 0;
   ensure(getentropy(&seed, sizeof seed) == 0, "the system provides random numbers");
-  return {seed, read_clock(CLOCK_REALTIME) - now(), log_to_stderr};
+  return {seed, std::chrono::system_clock::now().time_since_epoch() - now(), log_to_stderr};
 }
 
 /// Handles the complete lines, and leaves the rest in `input`.
@@ -139,81 +127,22 @@ void run_in_real_time(Node& node) {
       handle_lines(node, input, arrivals.on_input(polled_at, bytes.size()));
     }
     node.advance(now());
-    print_output(node);
+    for (const Message& message : node.take_output()) std::puts(to_line(message).c_str());
     std::fflush(stdout);
-  }
-}
-
-// Virtual time: see lockstep.hpp
-
-bool is_in_lockstep() {
-  return std::getenv(lockstep::variable) != nullptr;
-}
-
-/// Returns the next line, which is valid until the next call, or "" at the end of the input.
-std::string_view read_line() {
-  static char* buffer = nullptr;
-  static std::size_t capacity = 0;
-  const ssize_t size = getline(&buffer, &capacity, stdin);
-  return size > 0 ? std::string_view(buffer, static_cast<std::size_t>(size)) : "";
-}
-
-/// Removes a number and the character after it from the text.
-template <class Number>
-Number take_number(std::string_view& text) {
-  Number number = 0;
-  const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-  text.remove_prefix(std::min(static_cast<std::size_t>(end - text.data()) + 1, text.size()));
-  return number;
-}
-
-void tell_eddy(std::string_view word, const std::string& text) {
-  std::puts((lockstep::mark + std::string(word) + text).c_str());
-  std::fflush(stdout);
-}
-
-Node::Options lockstep_options() {
-  static const std::string first_line(read_line());  // even if the program creates several nodes
-  std::string_view text = first_line;
-  const auto seed = take_number<std::uint64_t>(text);
-  return {seed, Time(take_number<Time::rep>(text)), log_to_stderr};
-}
-
-void run_in_lockstep(Node& node, const Declaration& declaration) {
-  Json declared = {{"becomes_quiescent", declaration.becomes_quiescent}};
-  if (declaration.guarantees) {
-    declared["crash_tolerance"] = declaration.guarantees->crash_tolerance;
-    declared["consistency_model"] = declaration.guarantees->consistency_model;
-  }
-  tell_eddy(lockstep::ready, to_text(declared));
-  for (std::string_view line = read_line(); !line.empty(); line = read_line()) {
-    const Time time(take_number<Time::rep>(line));
-    if (line.empty()) {
-      node.advance(time);
-    } else {
-      const Time received(take_number<Time::rep>(line));
-      handle_line(node, line, time, received);
-    }
-    print_output(node);
-    const std::optional<Time> due = node.next_due();
-    tell_eddy(lockstep::done, due ? std::to_string(due->count()) : "");
   }
 }
 
 }  // namespace
 
-Node::Node() : Node(is_in_lockstep() ? lockstep_options() : real_time_options()) {}
+Node::Node() : Node(process_options()) {}
 
-int Node::run(const Declaration& declaration) {
+int Node::run() {
+  if (lockstep::is_enabled()) return lockstep::run(*this);
   try {
-    if (is_in_lockstep())
-      run_in_lockstep(*this, declaration);
-    else
-      run_in_real_time(*this);
+    run_in_real_time(*this);
     return 0;
   } catch (const InvariantError& error) {
     log(error.what());
-    if (is_in_lockstep()) tell_eddy(lockstep::broken, error.invariant);
     return 255;
   }
 }

@@ -61,7 +61,7 @@ def bench_nodes(build, directory):
 
 def bench_simulation(build, directory):
     for workload in ("echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"):
-        test = [build / "eddy", "test", "--simulate", "-w", workload, "--store", directory, "--seed", "1",
+        test = [build / "eddy", "test", "--lockstep", "-w", workload, "--store", directory, "--seed", "1",
                 "--node-count", "5", "--rate", "200", "--time-limit", "20", "--consistency-models", "causal"]
         fastest = min(cpu_s(test) for _ in range(ROUNDS))
         results = json.loads((directory / "latest" / "results.json").read_text())

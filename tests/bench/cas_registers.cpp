@@ -46,6 +46,5 @@ int main(int argc, char** argv) {
   node.on("txn", [&node](const Message& request) {
     attempt(node, request, node.now() + default_reply_limit);
   });
-  const Guarantees guarantees = {CrashTolerance::durable, "strict-serializable"};
-  return node.run({.guarantees = guarantees, .becomes_quiescent = true});
+  return node.run();
 }

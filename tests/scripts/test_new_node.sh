@@ -40,4 +40,4 @@ cmake -B build-alone -DCMAKE_PREFIX_PATH="$installed" -DCMAKE_CXX_FLAGS=-O0 -DCM
 cmake --build build-alone --parallel 2
 ctest --test-dir build-alone -R two_words_test --no-tests=error --output-on-failure
 [[ ! -e $installed/bin/eddy ]] ||
-  "$installed/bin/eddy" test -w echo --simulate --bin build-alone/two_words/two_words --node-count 2 --time-limit 5
+  "$installed/bin/eddy" test -w echo --lockstep --bin build-alone/two_words/two_words --node-count 2 --time-limit 5

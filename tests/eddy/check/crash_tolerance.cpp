@@ -1,4 +1,4 @@
-// Checks the guarantees of glomers::CrashTolerance.
+// Checks the guarantees of CrashTolerance.
 
 #include <map>
 #include <set>

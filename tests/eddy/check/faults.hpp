@@ -14,6 +14,13 @@
 
 namespace eddy {
 
+/// Which data must survive when nodes crash.
+enum class CrashTolerance {
+  none,       ///< a crash may lose acknowledged operations or stop progress
+  survivors,  ///< what a surviving node has acknowledged or read reaches all survivors
+  durable     ///< nothing acknowledged is lost
+};
+
 /// The links that a fault has cut, as pairs (from, to).
 using Cut = std::set<std::pair<std::string, std::string>>;
 

@@ -156,16 +156,15 @@ OperationStats sum_of(const StatsByOperation& stats) {
   return sum;
 }
 
-bool may_have_stopped(const History& history, std::optional<glomers::CrashTolerance> tolerance) {
+bool may_have_stopped(const History& history, std::optional<CrashTolerance> tolerance) {
   const auto is_crash = [](const FaultSpan& fault) { return fault.spec->has(FaultSpec::kills); };
-  return tolerance == glomers::CrashTolerance::none &&
-         std::ranges::any_of(fault_spans(history), is_crash);
+  return tolerance == CrashTolerance::none && std::ranges::any_of(fault_spans(history), is_crash);
 }
 
 HistoryResult check_history(const Checker& checker, const History& whole_history,
                             CheckOptions options, bool strict,
                             const std::optional<TrialFacts>& trial) {
-  using enum glomers::CrashTolerance;
+  using enum CrashTolerance;
   const TrialFacts facts = trial.value_or(TrialFacts());
   std::optional<History> shortened, of_survivors;  // copying a history is slow
   const bool has_probes = !whole_history.empty() && whole_history.back().phase > Phase::final;

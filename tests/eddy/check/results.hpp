@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "glomers/declaration.hpp"
 #include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/explanations.hpp"
+#include "tests/eddy/check/faults.hpp"
 
 // Turns the findings of a run into its verdict, explanations and notes. All commands decide here.
 
@@ -61,13 +61,13 @@ struct HistoryResult {
 /// Inputs to the checks that a history does not record.
 struct TrialFacts {
   /// The guarantee to check after crashes. If not set, Maelstrom's rules apply.
-  std::optional<glomers::CrashTolerance> tolerance = {};
+  std::optional<CrashTolerance> tolerance = {};
   bool was_explored = false;  ///< a schedule lost and delayed messages without recording a fault
   ChecksByName checks = {};   ///< results of the checks that the trial ran itself
 };
 
 /// Whether the nodes may have stopped for good, because some crashed and they tolerate no crash.
-bool may_have_stopped(const History& history, std::optional<glomers::CrashTolerance> tolerance);
+bool may_have_stopped(const History& history, std::optional<CrashTolerance> tolerance);
 
 /// Runs all checks of a history from any source, derives the verdict, and explains it. If `strict`,
 /// anomalies that Maelstrom overlooks also count. Without `trial`, nothing is known but the

@@ -73,6 +73,23 @@ bool is_utf8(std::string_view text) {
   }
 }
 
+Strings split_words(const std::string& text) {
+  Strings words;
+  char quote = 0;
+  bool is_in_word = false;
+  for (const char c : text) {
+    const bool is_space = !quote && (c == ' ' || c == '\t');
+    if (!is_space && !is_in_word) words.emplace_back();
+    is_in_word = !is_space;
+    if (quote ? c == quote : c == '\'' || c == '"')
+      quote = quote ? '\0' : c;
+    else if (!is_space)
+      words.back() += c;
+  }
+  if (quote) throw std::invalid_argument("a quote is not closed: " + text);
+  return words;
+}
+
 std::string shell_quote(const std::string& word) {
   constexpr const char* plain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./,:=+@%";

@@ -64,6 +64,10 @@ bool is_utf8(std::string_view text);
 /// "\xff". This keeps a node's output from controlling the terminal.
 std::string escape_controls(std::string_view text);
 
+/// Splits the text at spaces, except between single or double quotes. Nothing else is special.
+/// Throws std::invalid_argument if a quote is not closed.
+Strings split_words(const std::string& text);
+
 /// Quotes the text as one word of a shell command.
 std::string shell_quote(const std::string& word);
 

@@ -87,9 +87,9 @@ int explore_command(Arguments args) {
   int window_ms = 5000, fault_duration_ms = 1000;
   std::uint64_t operations = 3;
   std::string script, schedule, store = "store";
-  const std::vector<Flag> shared =
-      test_flags(options, {"workload", "bin", "trace", "node-count", "concurrency", "topology",
-                           "crash-tolerance", "strict", "consistency-models"});
+  const std::vector<Flag> shared = test_flags(
+      options, {"workload", "bin", "simulate", "lockstep", "quiescent", "node-count", "concurrency",
+                "topology", "crash-tolerance", "strict", "consistency-models"});
   const std::vector<Flag> own = {
       with_choices({"nemesis", "FAULT,...", &options.faults, "faults that schedules may contain:"},
                    fault_names(explorable_faults())),

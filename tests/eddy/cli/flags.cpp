@@ -65,7 +65,7 @@ void parse(const Flag& flag, const std::string& text, T& value) {
     value = parse_word(flag, text);
   } else if constexpr (std::is_enum_v<T>) {
     value = T(std::ranges::find(flag.choices, parse_word(flag, text)) - flag.choices.begin());
-  } else if constexpr (std::is_same_v<T, std::optional<glomers::CrashTolerance>>) {
+  } else if constexpr (std::is_same_v<T, std::optional<CrashTolerance>>) {
     parse(flag, text, value.emplace());
   } else if constexpr (std::is_same_v<T, Strings>) {
     value.clear();

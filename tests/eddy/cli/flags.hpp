@@ -19,7 +19,7 @@ struct Flag {
   using Variable =
       std::variant<bool*, int*, std::uint64_t*, double*, std::string*, Strings*, FaultKinds*,
                    std::optional<double>*, std::optional<OperationNumbers>*, Latency::Distribution*,
-                   Network::Delivery*, std::optional<glomers::CrashTolerance>*>;
+                   Network::Delivery*, std::optional<CrashTolerance>*>;
 
   std::string name;        ///< without dashes
   std::string value_name;  ///< for --help: the N of `--rate N`

@@ -4,6 +4,7 @@
 
 #include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/cluster/traced/traced_loop.hpp"
 
 namespace eddy {
 
@@ -23,9 +24,9 @@ std::vector<Flag> test_flags(TestOptions& test) {
        "program to test (default in virtual time: this repository's solution for the workload, if "
        "any)"},
       {"simulate", "", &test.simulate, "run the nodes in virtual time"},
-      {"trace", "", &test.trace,
-       "trace even nodes that use the node library; slower, but simulates their sleeps, threads "
-       "and clocks"},
+      {"lockstep", "", &test.lockstep,
+       "faster virtual time, without tracing, for nodes that take their time and random numbers "
+       "from the node library"},
       {"node-count", "N", &test.node_count, "number of nodes, which are named n0, n1, ...", 1,
        10'000},
       {"nodes", "NAME,...", &test.node_names,
@@ -67,12 +68,14 @@ std::vector<Flag> test_flags(TestOptions& test) {
           {"crash-tolerance", "LEVEL", &test.crash_tolerance,
            "data that must survive crashes: durable (everything acknowledged), "
            "survivors (only data on surviving nodes) or none. Default with --nemesis crash-stop: "
-           "the level that the node declares, or else durable"},
+           "durable"},
           {"none", "survivors", "durable"}),
       {"availability", "FRACTION", &test.availability,
        "minimum fraction of operations that must succeed, or `total`", 0, 1},
       {"strict", "", &test.strict,
        "test more strictly than Maelstrom, e.g. reject values that nobody wrote"},
+      {"quiescent", "", &test.quiescent,
+       "require the nodes to stop sending messages within 60 s of the last operation"},
       {.name = "consistency-models",
        .value_name = "MODEL,...",
        .variable = &test.consistency_models,
@@ -105,10 +108,27 @@ Test finish_options(TestOptions& options, const std::set<std::string>& given) {
   for (const char* name : {"max-txn-length", "consistency-models"})
     note_unless(name, spec.has_transactions, in_workload);
   note_unless("nemesis-interval", !options.faults.empty(), "without --nemesis");
+  options.simulate |= options.lockstep;
+  note_unless("quiescent", options.simulate, "in real time");
   note_unless("latency-dist", options.latency_ms > 0, "without --latency");
   for (const char* name : {"nodes", "node", "nodes-file"})
     note_unless(name, !given.contains("node-count"), "with --node-count, as in Maelstrom");
 
+  if (spec.checker.is_custom && options.crash_tolerance == CrashTolerance::durable)
+    options.notes.push_back(
+        "--crash-tolerance durable: only the custom workload's own checker can find lost data");
+  if (options.lockstep && options.has_fault(FaultSpec::loses_unsynced)) {
+    const std::string why = "--nemesis power-failure, which has to trace the nodes' writes";
+    require_usage(why_not_traced("").empty(), "this system cannot run " + why + ". Use kill");
+    note_unless("lockstep", false, "with " + why);
+    options.lockstep = false;
+  }
+  // Fly.io's command for 6c has such a dash.
+  for (const std::string& word : options.node_arguments)
+    if (word.starts_with("\u2013") || word.starts_with("\u2014"))
+      options.notes.push_back(fmt::format(
+          "`{}` begins with a typographic dash, so it went to the node, as in Maelstrom{}", word,
+          word.ends_with("nemesis") ? ". It injects no partition: type --nemesis" : ""));
   if (options.bin.empty())
     options.notes.push_back("there is no --bin, so this tested the repository's solution, " +
                             resolve(options).program);
@@ -117,11 +137,6 @@ Test finish_options(TestOptions& options, const std::set<std::string>& given) {
   validate(test);
   require_usage(!given.contains("delivery") || has_delays(options),
                 "--delivery needs --latency or --nemesis: no message is delayed");
-  require_usage(!options.crash_tolerance || options.has_fault(FaultSpec::kills),
-                "--crash-tolerance needs a fault that kills nodes: add kill to --nemesis");
-  require_usage(options.crash_tolerance != glomers::CrashTolerance::durable ||
-                    spec.checker.elements_of || spec.checker.check_final_state,
-                "--crash-tolerance durable: eddy does not know what data there is " + in_workload);
   for (const std::string fault : {"loss", "duplicate"})
     require_usage(!given.contains("p-" + fault) || contains(fault_names(options.faults), fault),
                   fmt::format("--p-{0} needs --nemesis {0}", fault));
@@ -147,6 +162,7 @@ std::string command_line(TestOptions options, const std::string& command, TestOp
                                  shell_quote(options.workload), options.seed);
   defaults.workload = options.workload;
   defaults.seed = options.seed;
+  if (options.lockstep) options.simulate = defaults.simulate;  // implied
   // Shrinking may have removed a fault, and its option is rejected without it.
   if (!has_delays(options)) options.delivery = defaults.delivery;
   if (!options.has_fault(FaultKind::loss)) options.p_loss = defaults.p_loss;

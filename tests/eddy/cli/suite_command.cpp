@@ -29,30 +29,12 @@ struct SuiteOptions {
   std::string bin_dir = solutions_directory();
   Strings programs;  ///< "3c=./broadcast"
   Strings only;
-  std::string maelstrom;
   std::string store = "store";
   bool simulate = false;
+  Strings test_arguments;  ///< for each part
   bool quick = false;
   bool json = false;
 };
-
-/// Splits the text at spaces, except between single or double quotes. Nothing else is special.
-Strings split_words(const std::string& text) {
-  Strings words;
-  char quote = 0;
-  bool is_in_word = false;
-  for (const char c : text) {
-    const bool is_space = !quote && (c == ' ' || c == '\t');
-    if (!is_space && !is_in_word) words.emplace_back();
-    is_in_word = !is_space;
-    if (quote ? c == quote : c == '\'' || c == '"')
-      quote = quote ? '\0' : c;
-    else if (!is_space)
-      words.back() += c;
-  }
-  require_usage(!quote, "a quote is not closed: " + text);
-  return words;
-}
 
 /// Whether the part's options contain this flag. The node's arguments do not count.
 bool has_flag(const SuitePart& part, const std::string& flag) {
@@ -101,7 +83,7 @@ SuitePart parse_part(const std::string& line) {
   return part;
 }
 
-/// Returns the program that --program assigns to the part, or else the best match in --bin-dir.
+/// Returns the program that --program assigns to the part, or else the one in --bin-dir.
 fs::path program_of(const SuitePart& part, const SuiteOptions& options) {
   if (has_flag(part, "--bin")) return {};
   for (const std::string& name : names_of(part)) {
@@ -117,15 +99,13 @@ fs::path program_of(const SuitePart& part, const SuiteOptions& options) {
   if (options.bin_dir.empty()) return {};
   require_usage(fs::is_directory(options.bin_dir),
                 "--bin-dir must be the directory of your programs");
-  return find_program(options.bin_dir, part.name, part.workload);
+  return find_program(options.bin_dir, part.workload);
 }
 
 /// Chooses the part's program, and applies --quick.
 void prepare_part(const SuiteOptions& options, SuitePart& part) {
   part.program = program_of(part, options);
   const auto end = std::min(part.options.find(" -- "), part.options.size());
-  // The node arguments in the built-in table are only for this project's solutions.
-  if (options.table.empty() && !uses_our_solution(part)) part.options.resize(end);
   if (!options.quick) return;
   if (has_flag(part, "--nemesis")) part.options.insert(end, " --nemesis-interval 1");
   part.options.insert(end, " --time-limit 5");  // the last value wins
@@ -160,11 +140,7 @@ std::vector<SuitePart> read_parts(const SuiteOptions& options) {
 /// Replaces this process with the test of a part, which saves its files in the directory `store`.
 int exec_part(const SuitePart& part, const SuiteOptions& options, const fs::path& store) {
   Strings command = {executable_path(), "test", "--seed", "1", "--store", store};
-  if (!options.maelstrom.empty()) {
-    command = {options.maelstrom, "test"};
-    fs::current_path(store);  // it writes store/ into its working directory
-  }
-  if (options.simulate) command.push_back("--simulate");
+  command.insert(command.end(), options.test_arguments.begin(), options.test_arguments.end());
   if (!part.program.empty()) command.insert(command.end(), {"--bin", part.program});
   for (const std::string& word : split_words(part.options)) command.push_back(word);
   const int output =
@@ -172,32 +148,18 @@ int exec_part(const SuitePart& part, const SuiteOptions& options, const fs::path
   exec_program(command, {open("/dev/null", O_RDONLY | O_CLOEXEC), output, output});
 }
 
-/// Reads the results of a part that has ended, and prints them unless the part will run again.
-void finish_part(SuitePart& part, const SuiteOptions& options, const fs::path& directory) {
-  const bool is_rerun = part.may_rerun, is_maelstrom = !options.maelstrom.empty();
-  const fs::path store = directory / part.name;
-  const fs::path latest = store / (is_maelstrom ? "store/latest" : "latest");
+/// Reads the results of a part that has ended.
+void finish_part(SuitePart& part, const fs::path& directory) {
+  const bool is_rerun = part.may_rerun;
+  const fs::path store = directory / part.name, latest = store / "latest";
   try {
     if (!fs::exists(latest)) throw std::runtime_error(trim(read_file(store / "output.txt")));
-    if (is_maelstrom) write_report(latest);
     judge_part(read_results(latest), part);
     part.report = fs::relative(latest / "report.html", directory);
   } catch (const std::exception& error) {
     judge_part({{"error", error.what()}, {"why", error.what()}}, part);
   }
   if (is_rerun) part.why = "(rerun because the machine was busy) " + part.why;
-  if (options.json || (part.may_rerun && !is_rerun)) return;
-  std::cout << format_row(part);
-  if (part.status >= SuitePart::Status::invalid)
-    std::cout << fmt::format("{:26}details: {}\n", "",
-                             fs::proximate(store / "output.txt").string());
-  std::cout << std::flush;
-}
-
-/// Describes a part that is running. Maelstrom may take minutes to check a history.
-std::string describe_progress(const SuitePart& part, const fs::path& directory) {
-  const bool is_checking = fs::exists(directory / part.name / "store/current/history.edn");
-  return part.name + (is_checking ? " (Maelstrom is checking its history)" : "");
 }
 
 /// Runs the parts in parallel until all have ended, or until an interrupt. `later_count` more parts
@@ -212,7 +174,9 @@ void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
         std::ranges::find_if(running, [](const auto& it) { return it.second.has_exited(); });
     if (ended != running.end()) {
       progress.clear();
-      finish_part(*ended->first, options, directory);
+      SuitePart& part = *ended->first;
+      finish_part(part, directory);
+      std::cerr << fmt::format("finished part {}\n", part.name);
       running.erase(ended);
     } else if (!waiting.empty() && (!options.simulate || running.size() < processor_count())) {
       const fs::path store = directory / waiting[0]->name;
@@ -223,8 +187,7 @@ void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
       if (!options.simulate) std::this_thread::sleep_for(500ms);
     } else {
       Strings names;
-      for (const auto& [part, process] : running)
-        names.push_back(describe_progress(*part, directory));
+      for (const auto& [part, process] : running) names.push_back(part->name);
       progress.show(fmt::format("running {} for {} s; {} more to come", join(names, ", "),
                                 (std::chrono::steady_clock::now() - started) / 1s,
                                 waiting.size() + later_count));
@@ -238,7 +201,6 @@ void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
 /// Whether the part needs the machine to itself. Other parts could make it miss a time limit,
 /// unless its program is one of this project's solutions, which need little CPU time.
 bool must_run_alone(const SuitePart& part, const SuiteOptions& options) {
-  if (!options.maelstrom.empty()) return true;
   return !options.simulate && !uses_our_solution(part) &&
          std::ranges::any_of(part.limits, &PartMetric::is_time);
 }
@@ -248,8 +210,8 @@ void run_parts(std::vector<SuitePart>& parts, const SuiteOptions& options,
   std::vector<SuitePart*> together, alone;
   for (SuitePart& part : parts) {
     if (part.program.empty() && !has_flag(part, "--bin")) {
-      part.why = fmt::format("found no program; name one with --program {}=FILE", part.name);
-      if (!options.json) std::cout << format_row(part);
+      part.why = fmt::format("no single program is named {}; choose one with --program {}=FILE",
+                             part.workload, part.name);
     } else if (must_run_alone(part, options)) {
       alone.push_back(&part);
     } else {
@@ -263,6 +225,17 @@ void run_parts(std::vector<SuitePart>& parts, const SuiteOptions& options,
     if (part.may_rerun) run_together({&part}, options, directory);
 }
 
+void print_table(const std::vector<SuitePart>& parts, const std::string& title,
+                 const fs::path& directory) {
+  for (const SuitePart& part : parts) {
+    std::cout << format_row(part);
+    if (part.status >= SuitePart::Status::invalid)
+      std::cout << fmt::format("{:26}details: {}/{}/output.txt\n", "", directory.string(),
+                               part.name);
+  }
+  std::cout << fmt::format("{}\npage  {}/index.html\n", title, directory.string());
+}
+
 int run_suite(const SuiteOptions& options) {
   using enum SuitePart::Status;
   std::vector<SuitePart> parts = read_parts(options);
@@ -273,13 +246,14 @@ int run_suite(const SuiteOptions& options) {
   const std::string name =
       options.table.empty() ? "Gossip Glomers" : fs::path(options.table).stem().string();
   const auto passed = std::ranges::count(parts, valid, &SuitePart::status);
-  const std::string title = fmt::format("{}: {} of {} parts pass", name, passed, parts.size());
-  std::string subtitle = build_text();
-  if (options.simulate) subtitle += ", virtual time";
-  if (!options.maelstrom.empty()) subtitle += ", run by the real Maelstrom";
-  const Json table = write_table(directory, title, subtitle, parts);
-  const std::string page = directory / "index.html";
-  std::cout << (options.json ? dump_json(table, 2) : title + "\npage  " + page) << '\n';
+  const std::string title =
+      fmt::format("{}: {} of {} parts pass, judged by eddy in {} time", name, passed, parts.size(),
+                  options.simulate ? "virtual" : "real");
+  const Json table = write_table(directory, title, build_text(), parts);
+  if (options.json)
+    std::cout << dump_json(table, 2) << '\n';
+  else
+    print_table(parts, title, directory);
 
   if (is_interrupted()) return exit_interrupted;
   const SuitePart::Status worst = std::ranges::max_element(parts, {}, &SuitePart::status)->status;
@@ -298,22 +272,19 @@ int suite_command(Arguments args) {
        "assign programs to parts or challenges: 3c=./gossip,5=./log"},
       {"only", "PART,...", &options.only, "run only these parts or challenges: 3,5c"},
       {"quick", "", &options.quick, "send requests for only 5 s in each part"},
-      {"simulate", "", &options.simulate, "run the nodes in virtual time"},
-      {"maelstrom", "PATH", &options.maelstrom,
-       "run the tests with Maelstrom; PATH is its directory or launch script"},
       {"json", "", &options.json, "print the results as JSON"},
       store_flag(options.store)};
-  const auto given = args.parse({flags}, &options.table);
+  TestOptions test;
+  const auto shared = test_flags(test, {"simulate", "lockstep", "quiescent", "crash-tolerance"});
+  const auto given = args.parse({flags, shared}, &options.table);
+  for (const Flag& flag : shared)
+    if (!flag.text().empty())
+      options.test_arguments.push_back("--" + flag.name + '=' + flag.text());
+  options.simulate = test.simulate || test.lockstep;
   if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();
-  for (const std::string& path : {options.table, options.bin_dir, options.maelstrom})
+  for (const std::string& path : {options.table, options.bin_dir})
     require_usage(path.empty() || path == solutions_directory() || fs::exists(path),
                   path + " does not exist");
-  require_usage(!options.simulate || options.maelstrom.empty(),
-                "--simulate cannot be combined with --maelstrom");
-  if (!options.maelstrom.empty()) {  // its script looks for files in its own directory
-    const fs::path program = fs::canonical(options.maelstrom);
-    options.maelstrom = fs::is_directory(program) ? program / "maelstrom" : program;
-  }
   return run_suite(options);
 }
 

@@ -9,11 +9,10 @@
 
 namespace eddy {
 
-/// Returns the absolute path of the executable in `directory` whose name best matches the part,
-/// or an empty path. Recognizes names such as `grow-only-counter`, `kafka_log.py`,
-/// `3c-broadcast` and `challenge4`. Prefers a program for exactly this part, then one for the whole
-/// challenge, then one for a later part. Never returns a program for an earlier part.
-std::filesystem::path find_program(const std::filesystem::path& directory, const std::string& part,
+/// Returns the absolute path of the executable in `directory` that is named [maelstrom-]WORKLOAD,
+/// with any extension. An underscore may replace a dash, and Fly.io's `counter` and `txn` count as
+/// workloads. Returns an empty path unless there is exactly one.
+std::filesystem::path find_program(const std::filesystem::path& directory,
                                    const std::string& workload);
 
 /// Judges the part by its limits and its results.json.

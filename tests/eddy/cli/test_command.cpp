@@ -79,11 +79,6 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, SaveOptions save
   }
 
   const std::uint64_t seed = results.failed.begin()->first;
-  Test test = tests.test_for_seed(seed);
-  if (results.failed_when_traced.contains(seed)) {
-    test = with_tracing(test);
-    results.notes["found-traced"] = "this failure was found with --trace";
-  }
   // Running the test again records its messages, which may reveal the cause.
   save.before_verdict = [&](const TrialResult& result) {
     if (result.passed())
@@ -93,7 +88,7 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, SaveOptions save
       results.failed[seed] = result.why();
     std::cout << format_seeds(results, tests.base) << "\nseed " << seed << ":\n";
   };
-  const bool is_unknown = run_and_show(test, save) == exit_unknown;
+  const bool is_unknown = run_and_show(tests.test_for_seed(seed), save) == exit_unknown;
   return is_unknown && results.failed.size() == 1 ? exit_unknown : exit_invalid;
 }
 
@@ -164,7 +159,8 @@ int test_command(Arguments args) {
       options.notes.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
 
   const bool has_seeds = given.contains("seeds");
-  require_usage(!has_seeds || options.simulate, "--seeds needs --simulate");
+  require_usage(!has_seeds || options.simulate || options.lockstep,
+                "--seeds needs --simulate or --lockstep");
   require_usage(!has_seeds || !given.contains("test-count"),
                 "--seeds cannot be combined with --test-count");
   require_usage(has_seeds || !limits.keep_going, "--keep-going needs --seeds");
@@ -195,9 +191,10 @@ int fuzz_command(Arguments args) {
   Strings faults = fault_names();
   faults.insert(faults.begin(), "default");
   std::vector<Flag> shared =
-      test_flags(options, {"workload", "bin", "trace", "crash-tolerance", "consistency-models"});
+      test_flags(options, {"workload", "bin", "simulate", "lockstep", "quiescent",
+                           "crash-tolerance", "consistency-models"});
   shared.back().help +=
-      " (default: what the node declares, or else read-committed for txn-rw-register and "
+      " (default: read-committed for txn-rw-register and "
       "strict-serializable for txn-list-append)";
   Strings others = fault_names();
   for (const std::string& name : default_fuzz_faults) std::erase(others, name);
@@ -220,14 +217,13 @@ int fuzz_command(Arguments args) {
   options.simulate = options.strict = true;
   options.node_arguments = args.node_args;
   options.faults = expand_faults(named, node_count);
-  const Test base = finish_options(options, given);
-  const std::string declared = base.declared ? base.declared->consistency_model : "";
   if (!given.contains("consistency-models"))
-    options.consistency_models = {declared.empty() ? base.spec->default_model : declared};
+    options.consistency_models = {find_workload(options.workload).default_model};
 
   catch_interrupts();
-  return run_seeds({resolve(options), SearchKind::fuzz, node_count, given.contains("nemesis")},
-                   limits, save);
+  return run_seeds(
+      {finish_options(options, given), SearchKind::fuzz, node_count, given.contains("nemesis")},
+      limits, save);
 }
 
 }  // namespace eddy

@@ -3,9 +3,6 @@
 #include <fmt/format.h>
 #include <poll.h>
 
-#include <map>
-#include <set>
-#include <sstream>
 #include <utility>
 
 #include "glomers/lockstep.hpp"
@@ -25,47 +22,6 @@ constexpr Time check_interval = 100ms;
 
 constexpr std::size_t max_step_output_bytes = 1 << 28;
 
-/// Returns what a function of the C or C++ library uses that lockstep does not simulate, or "".
-std::string unsimulated_feature(const std::string& function) {
-  if (function == "pthread_create" || contains(function, "_M_start_thread")) return "threads";
-  if (function == "time" || function == "gettimeofday" || function.ends_with("_clock3nowEv"))
-    return "the system's clock";
-  if (function.ends_with("sleep") || contains(function, "this_thread9sleep_for")) return "sleeps";
-  return "";
-}
-
-ProgramInfo probe(const Strings& command) {
-  ProgramInfo info;
-  std::ostringstream contents;
-  if (access(command[0].c_str(), X_OK) == 0) contents << std::ifstream(command[0]).rdbuf();
-  const std::string file = contents.str();
-  info.supports_lockstep = contains(file, lockstep::variable);
-  if (!info.supports_lockstep) return info;
-  std::set<std::string> features;
-  for (const std::string& name : imported_functions(file))
-    features.insert(unsimulated_feature(name));
-  features.erase("");
-  info.unsimulated = join(features, " and ");
-
-  const OrphanKiller orphan_killer;
-  VirtualLoop loop;
-  LockstepHost host({loop, Random(0), "n0", [](const Message&) {}}, command);
-  try {
-    host.start();
-    info.declaration = host.declaration();
-    info.has_files = host.has_files();
-    if (!features.contains("threads")) return info;
-    host.deliver(
-        {"c0", "n0", {{"type", "init"}, {"msg_id", 1}, {"node_id", "n0"}, {"node_ids", {"n0"}}}});
-    info.has_threads = host.has_threads();
-  } catch (const NodeFailure& failure) {  // the test will show it
-    if (failure.cause.starts_with("exited with status 254"))
-      throw std::invalid_argument(command[0] +
-                                  " rejects its arguments: " + join(host.log().last_lines(), "\n"));
-  }
-  return info;
-}
-
 }  // namespace
 
 LockstepHost::LockstepHost(const Options& options, Strings command)
@@ -73,19 +29,6 @@ LockstepHost::LockstepHost(const Options& options, Strings command)
   if (!options.log.directory.empty())
     steps_path_ = fmt::format("{}/{}.steps", options.log.directory, id_);
   signal(SIGPIPE, SIG_IGN);  // write() reports EPIPE instead
-}
-
-Strings LockstepHost::lose_unsynced() {
-  if (!has_files()) return {};
-  throw std::invalid_argument("--nemesis power-failure needs --trace for a node that writes files");
-}
-
-glomers::Declaration LockstepHost::declaration() const {
-  const Json json = parse_json(declaration_);
-  glomers::Declaration declared = {.becomes_quiescent = json.at("becomes_quiescent")};
-  if (json.contains("crash_tolerance"))
-    declared.guarantees = {json.at("crash_tolerance"), json.at("consistency_model")};
-  return declared;
 }
 
 void LockstepHost::start_node(std::uint64_t seed, Time wall_clock_offset) {
@@ -102,8 +45,16 @@ void LockstepHost::start_node(std::uint64_t seed, Time wall_clock_offset) {
   if (!steps_path_.empty()) steps_ = std::ofstream(steps_path_);
 
   std::vector<Message> messages;
-  declaration_ =
-      exchange(fmt::format("{} {}\n", seed, wall_clock_offset.count()), lockstep::ready, messages);
+  try {
+    exchange(fmt::format("{} {}\n", seed, wall_clock_offset.count()), lockstep::ready, messages);
+  } catch (const NodeFailure& failure) {
+    if (has_been_ready_) throw;
+    throw std::invalid_argument(
+        fmt::format("the program did not answer in the lockstep protocol: {}\n"
+                    "--lockstep is only for programs that call Node::run() of the node library.",
+                    failure.what()));
+  }
+  has_been_ready_ = true;
   for (Message& message : messages) on_message_(std::move(message));
 }
 
@@ -189,7 +140,7 @@ void LockstepHost::check_progress(bool is_starting) {
   if (loop_.on_busy) loop_.on_busy(id_, is_blocked ? "is waiting" : "keeps computing");
 
   const Time limit = is_starting ? max_start_time : max_step_time;
-  const char* const place = is_starting ? "before Node::run()" : "in a handler";
+  const char* const place = is_starting ? "at its start" : "in a handler";
   if (blocked_time_ >= limit)
     fail(fmt::format("is blocked {}: it has waited for {} s (for a lock, a future, input or the "
                      "end of a sleep?), and meanwhile receives no messages",
@@ -197,7 +148,7 @@ void LockstepHost::check_progress(bool is_starting) {
          "", FailureKind::stuck);
   if (activity.cpu_time - *initial_cpu_time_ >= limit)
     fail(fmt::format("appears to be in an infinite loop: it used {} s of CPU time {} (if it needs "
-                     "more, run without --simulate)",
+                     "more, run it in real time)",
                      limit / 1s, place),
          "", FailureKind::stuck);
 }
@@ -206,12 +157,6 @@ void LockstepHost::read_log() {
   std::string text;
   read_pending(log_fd_, text);
   log_.write(text);
-}
-
-const ProgramInfo& inspect_program(const Strings& command) {
-  static std::map<Strings, ProgramInfo> cache;
-  if (!cache.contains(command)) cache[command] = probe(command);
-  return cache.at(command);
 }
 
 }  // namespace eddy

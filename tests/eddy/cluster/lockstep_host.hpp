@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "glomers/declaration.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/stepped_host.hpp"
 
@@ -15,7 +14,9 @@ namespace eddy {
 
 /// The process runs only while eddy waits for it. Its working directory starts out empty and lives
 /// as long as this object. A call throws NodeFailure if the process exits, blocks, loops, or prints
-/// anything but messages, and Interrupted after Ctrl-C.
+/// anything but messages, and Interrupted after Ctrl-C. If that happens before the node has ever
+/// been ready, the program may not implement the protocol, and start() throws
+/// std::invalid_argument.
 ///
 /// The input of the node's latest process is saved as <node>.steps beside its log. A debugger can
 /// run the program on that file to repeat what the node did.
@@ -24,14 +25,6 @@ class LockstepHost : public SteppedHost {
   /// `command` is the program's absolute path and its arguments.
   LockstepHost(const Options& options, Strings command);
   ~LockstepHost() override { LockstepHost::end_node(); }
-
-  /// Throws if the node has files, because only the tracer knows which writes were synced.
-  Strings lose_unsynced() override;
-
-  /// Returns what the node declared when it last started.
-  glomers::Declaration declaration() const;
-  bool has_threads() const { return process_->activity().thread_count > 1; }
-  bool has_files() const { return !fs::is_empty(directory_.path()); }
 
  private:
   void start_node(std::uint64_t seed, Time wall_clock_offset) override;
@@ -55,25 +48,11 @@ class LockstepHost : public SteppedHost {
   int output_fd_ = -1;
   int log_fd_ = -1;
   std::string output_;  ///< read, but not handled yet
-  std::string declaration_;
+  bool has_been_ready_ = false;
 
   // How the current step has spent its real time.
   Time blocked_time_{0};
   std::optional<Time> initial_cpu_time_;
 };
-
-/// What eddy knows about a program before it tests it.
-struct ProgramInfo {
-  bool supports_lockstep = false;  ///< if not, nothing else is known
-  glomers::Declaration declaration;
-  /// Something that the program may use and lockstep does not simulate, such as "sleeps", or "".
-  std::string unsimulated;
-  bool has_threads = false;  ///< once it has handled `init`
-  bool has_files = false;    ///< once it has started
-};
-
-/// If the program's file says that it supports lockstep, starts it once to find out more. The
-/// result is cached. Throws std::invalid_argument if the program rejects its arguments.
-const ProgramInfo& inspect_program(const Strings& command);
 
 }  // namespace eddy

@@ -6,7 +6,6 @@
 #include <regex>
 #include <utility>
 
-#include "glomers/node.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/os.hpp"
 
@@ -91,7 +90,7 @@ void NodeLog::write(std::string_view text) {
     const std::string line = std::exchange(unfinished_, {});
     if (options_.show) std::cerr << fmt::format("{}: {}\n", node_, line);
     if (is_routine(line)) continue;
-    const std::size_t exception = line.find(glomers::uncaught_exception);
+    const std::size_t exception = line.find("uncaught exception while handling ");
     if (first_exception_.empty() && exception != std::string::npos)
       first_exception_ = line.substr(exception);
     if (sanitizer_report_.empty() && begins_sanitizer_report(line))

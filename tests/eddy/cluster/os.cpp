@@ -10,7 +10,6 @@
 #include <sys/event.h>
 #include <sys/syslimits.h>
 #else
-#include <link.h>
 #include <malloc.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -260,14 +259,13 @@ ChildProcess::Activity ChildProcess::activity() const {
   mach_timebase_info_data_t unit = {};
   mach_timebase_info(&unit);
   const std::uint64_t ticks = task.pti_total_user + task.pti_total_system;
-  return {task.pti_threadnum, task.pti_numrunning > 0, Time(ticks * unit.numer / unit.denom)};
+  return {task.pti_numrunning > 0, Time(ticks * unit.numer / unit.denom)};
 #else
   Activity activity = {.cpu_time = cpu_time(pid_)};
   std::error_code ignored;  // threads may exit meanwhile
   for (fs::directory_iterator it("/proc/" + std::to_string(pid_) + "/task", ignored), end;
        it != end; it.increment(ignored)) {
     const std::string state = read_stat(it->path()).substr(0, 2);
-    ++activity.thread_count;
     activity.is_runnable |= state == " R" || state == " D" || state == " t";
   }
   return activity;
@@ -337,30 +335,6 @@ int open_process(pid_t pid) {
 #else
   return static_cast<int>(syscall(SYS_pidfd_open, pid, 0));
 #endif
-}
-
-Strings imported_functions([[maybe_unused]] const std::string& file) {
-  Strings names;
-#ifndef __APPLE__
-  const auto read = [&]<class T>(T value, std::size_t offset) {  // zeros beyond the end
-    if (offset < file.size()) file.copy(reinterpret_cast<char*>(&value), sizeof value, offset);
-    return value;
-  };
-  const auto header = read(ElfW(Ehdr)(), 0);
-  const auto section = [&](std::size_t i) {
-    return read(ElfW(Shdr)(), header.e_shoff + i * sizeof(ElfW(Shdr)));
-  };
-  for (std::size_t i = 0; file.starts_with(ELFMAG) && i < header.e_shnum; ++i) {
-    const ElfW(Shdr) table = section(i);
-    if (table.sh_type != SHT_DYNSYM) continue;
-    for (std::size_t at = 0; at < std::min(table.sh_size, file.size()); at += sizeof(ElfW(Sym))) {
-      const auto symbol = read(ElfW(Sym)(), table.sh_offset + at);
-      const std::size_t name = section(table.sh_link).sh_offset + symbol.st_name;
-      if (symbol.st_shndx == SHN_UNDEF && name < file.size()) names.emplace_back(&file[name]);
-    }
-  }
-#endif
-  return names;
 }
 
 Pipe make_pipe() {

@@ -97,7 +97,6 @@ class ChildProcess {
   bool has_exited() const;
 
   struct Activity {
-    int thread_count = 0;
     bool is_runnable = false;  ///< a thread runs, or waits for a processor, a disk or a debugger
     Time cpu_time{0};
   };
@@ -141,10 +140,6 @@ int wait_for_child(pid_t pid, int options = 0);
 
 /// Returns a descriptor that becomes readable when the child exits, or -1 on Linux before 5.3.
 int open_process(pid_t pid);
-
-/// Returns the names of the functions that a program imports from shared libraries. `file` is its
-/// contents. Understands only ELF, so it finds none on macOS.
-Strings imported_functions(const std::string& file);
 
 // Pipes
 

@@ -23,7 +23,7 @@ add_library(mutant_library STATIC ${root}/common/glomers/node.cpp ${engines}/lin
   ${engines}/replica.cpp ${engines}/send_policy.cpp ${engines}/shared_log.cpp
   ${library}/replication/log_format.cpp
   ${library}/body.cpp ${library}/json.cpp ${library}/message.cpp ${library}/options.cpp
-  ${library}/runtime.cpp ${library}/services.cpp ../examples/raft/storage.cpp
+  ${library}/lockstep.cpp ${library}/runtime.cpp ${library}/services.cpp ../examples/raft/storage.cpp
   ${root}/tests/eddy/examples/raft/raft.cpp ${root}/tests/eddy/examples/raft/replicated_state.cpp)
 add_dependencies(mutant_library instrumented)
 target_include_directories(mutant_library BEFORE

@@ -36,9 +36,9 @@ struct Hunt {
   std::size_t deviations = 1;
 };
 
-/// Makes the test run the mutated solution of its workload. A linked node takes its declaration
-/// from the original program.
+/// Makes the test run the mutated solution of its workload.
 void choose_node(eddy::TestOptions& test) {
+  test.quiescent = test.workload != "lin-kv";  // Raft has heartbeats
   if (test.workload == "echo") {
     test.bin = BUILD "/tests/eddy/mutants/mutant_echo";
     return;
@@ -59,7 +59,7 @@ void choose_node(eddy::TestOptions& test) {
 
 Hunt parse(const std::string& scenario) {
   Hunt hunt;
-  hunt.test.simulate = hunt.test.strict = true;
+  hunt.test.lockstep = hunt.test.strict = true;
   hunt.test.rate = 0;
   std::istringstream words(scenario);
   for (std::string word; words >> word;) {

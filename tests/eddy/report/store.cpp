@@ -128,13 +128,6 @@ Json read_maelstrom_results(const fs::path& directory) try {
   if (theirs.empty())
     result.explanations = {
         {{"no-results", "Maelstrom wrote no results.edn; see jepsen.log."}, "error"}};
-  const auto cuts_link = [](const FaultSpan& span) {
-    return span.spec->kind == FaultKind::partition && !span.effects.empty();
-  };
-  const bool has_traffic = theirs.value("/net/servers/msg-count"_json_pointer, 1) > 0;
-  if (std::ranges::count(history, "stop-partition", &Op::f) > 0 &&
-      !(has_traffic && std::ranges::any_of(fault_spans(history), cuts_link)))
-    note_idle_faults({FaultKind::partition}, {}, result.notes);
 
   Json json = result_json(result);
   json["options"] = options;

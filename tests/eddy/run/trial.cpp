@@ -77,8 +77,8 @@ ChecksByName check_nodes_and_messages(const Trial& trial) {
   if (!trial.quiescent.value_or(true))
     checks["quiescence"].add(
         "quiescence",
-        "nodes and services still sent messages 60 s after the last operation, although the "
-        "program declares `becomes_quiescent`. Probes for a crashed node must back off to a few "
+        "nodes and services still sent messages 60 s after the last operation, which "
+        "--quiescent forbids. Probes for a crashed node must back off to a few "
         "per second.");
   // Only for partitions does the history record which links worked. Under targeted ones, a node may
   // legitimately wait for them to heal.

@@ -47,7 +47,7 @@ struct Trial {
   Strings node_notes;  ///< warnings about the nodes' behavior
   Traffic traffic;
   /// Whether nodes and services stopped sending in the end, apart from probes for crashed nodes.
-  /// Set only in virtual time, and only for nodes that declare it.
+  /// Set only in virtual time, and only with --quiescent.
   std::optional<bool> quiescent;
   /// Whether all nodes had the same state in the end. Set only in virtual time, for kafka and
   /// transactions.

@@ -5,7 +5,7 @@ cd "$root"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-build/eddy test -w broadcast --simulate --bin build/broadcast/naive_broadcast --nemesis partition --time-limit 10 --seed 1 \
+build/eddy test -w broadcast --lockstep --bin build/broadcast/naive_broadcast --nemesis partition --time-limit 10 --seed 1 \
   --store "$work" >/dev/null || true
 options=(--headless --disable-gpu --hide-scrollbars --window-size=1200,880 --virtual-time-budget=3000)
 ((EUID != 0)) || options+=(--no-sandbox)

@@ -16,7 +16,7 @@ tests=tests/eddy/report/browser
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-build/eddy suite "$tests/runs.txt" --simulate --store "$work" || (($? <= 2))
+build/eddy suite "$tests/runs.txt" --lockstep --store "$work" || (($? <= 2))
 export REPORTS=$work/reports
 mkdir "$REPORTS"
 for run in "$work"/latest/*/latest; do ln -s "$run" "$REPORTS/$(basename "$(dirname "$run")")"; done

@@ -81,7 +81,7 @@ class Pool {
         if (line["value"].is_null()) return 0;
       } catch (const Interrupted&) {
         return interrupted_status;
-      } catch (const UsageError& error) {
+      } catch (const std::invalid_argument& error) {
         line["usage_error"] = error.what();
       } catch (const std::exception& error) {
         line["error"] = error.what();

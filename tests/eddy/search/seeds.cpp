@@ -6,20 +6,16 @@
 #include <chrono>
 
 #include "tests/eddy/cluster/os.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 
 namespace eddy {
 
 // The pool's processes send their results as JSON.
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedSearchResult, notes, passed, inconclusive, failed,
-                                   failed_when_traced, load_s, operation_count, faults)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedSearchResult, notes, passed, inconclusive, failed, load_s,
+                                   operation_count, faults)
 
 namespace {
-
-/// How many tests of fuzzing run both in lockstep and traced.
-constexpr std::uint64_t traced_test_count = 3;
 
 /// One in this many tests of fuzzing has a full recovery, for bugs that need an idle cluster.
 constexpr std::uint64_t full_recovery_interval = 8;
@@ -61,25 +57,10 @@ SeedSearchResult summarize(const Trial& trial) {
   return seed;
 }
 
-/// Runs the test in lockstep, and traced unless that has settled its verdict.
-SeedSearchResult run_both_ways(const Test& test, const OnProgress& on_progress) {
-  const Trial trial = run_with_progress(test, on_progress);
-  const TrialResult& result = trial.result;
-  // A correct node that relies on the system's clock, say, may lose data in lockstep.
-  const bool trusts_lockstep = test.info.unsimulated.empty() ||
-                               result.ended_by(FailureKind::death) ||
-                               result.ended_by(FailureKind::stuck);
-  if (trusts_lockstep && result.status() == TrialResult::Status::failed) return summarize(trial);
-  SeedSearchResult traced = summarize(run_with_progress(with_tracing(test), on_progress));
-  if (!traced.failed.empty()) traced.failed_when_traced = {test.options.seed};
-  return trusts_lockstep && traced.failed.empty() ? summarize(trial) : traced;
-}
-
 void add_seed(SeedSearchResult seed, SeedSearchResult& total) {
   total.passed += seed.passed;
   total.inconclusive.merge(seed.inconclusive);
   total.failed.merge(seed.failed);
-  total.failed_when_traced.merge(seed.failed_when_traced);
   total.notes.merge(seed.notes);
   total.load_s += seed.load_s;
   total.operation_count += seed.operation_count;
@@ -148,20 +129,7 @@ FaultKinds draw_fuzz_faults(const FaultKinds& allowed, Random& random) {
 SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
                               const OnProgress& on_progress) {
   SeedSearchResult results;
-  bool also_traces = tests.kind == SearchKind::fuzz && tests.base.hosting == Hosting::lockstep;
-  if (const std::string why = also_traces ? why_not_traced(tests.base.program) : ""; !why.empty()) {
-    also_traces = false;
-    results.notes["not-traced"] =
-        "no test was traced, so bugs that involve sleeps, threads or the system's clock go "
-        "unnoticed: " +
-        why.substr(0, why.find(", or run without"));
-  }
-  const std::string& unsimulated = tests.base.info.unsimulated;
-  const bool traces_all = also_traces && !unsimulated.empty();
-  add_notes(option_notes(traces_all ? with_tracing(tests.base) : tests.base), results.notes);
-  if (traces_all)
-    results.notes["traced"] =
-        "all tests are traced, which is slower, because the program may use " + unsimulated;
+  add_notes(option_notes(tests.base), results.notes);
 
   const auto started = std::chrono::steady_clock::now();
   const auto is_past = [&](double seconds) {
@@ -172,8 +140,6 @@ SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
   const auto job = [&](std::uint64_t i) {
     if (i >= limits.processes && is_past(limits.time_s)) return Json();
     const Test test = tests.test_for_seed(first_seed + i);
-    if (traces_all || (also_traces && i < traced_test_count))
-      return Json(run_both_ways(test, on_progress));
     // Heartbeats make even an idle cluster slow to trace, so try a short recovery first.
     if (tests.kind == SearchKind::fuzz && test.hosting == Hosting::traced &&
         test.spec->has_fresh_reads && i % full_recovery_interval != 0) {
@@ -238,7 +204,7 @@ Test SeedTests::test_for_seed(std::uint64_t seed) const {
   test.delivery = Network::Delivery::ideal;
 
   // The guarantee under test must not depend on which of the faults were drawn.
-  test.crash_tolerance = test.has_fault(FaultSpec::kills) ? base.tolerance : std::nullopt;
+  test.crash_tolerance = base.tolerance;
   if (!test.faults.empty()) test.nemesis_interval_s = interval_s;
   if (test.has_fault(FaultKind::loss)) test.p_loss = one_of({0.1, 0.3, 0.5}, random);
   if (test.has_fault(FaultKind::duplicate)) test.p_duplicate = one_of({0.1, 0.5}, random);

@@ -39,7 +39,6 @@ struct SeedSearchResult : SearchResult {
   std::uint64_t passed = 0;
   std::set<std::uint64_t> inconclusive;
   std::map<std::uint64_t, std::string> failed;  ///< why each of these seeds failed
-  std::set<std::uint64_t> failed_when_traced;   ///< those of them that failed in their traced run
   std::set<std::uint64_t> unfinished;           ///< the time limit stopped their tests
 
   // Coverage of the seeds that passed.
@@ -50,9 +49,6 @@ struct SeedSearchResult : SearchResult {
 /// Runs the tests of consecutive seeds in parallel, in virtual time. If a sweep has too many
 /// inconclusive seeds, they count as failed, because the user chose the test and can improve it.
 /// A forked process also calls `on_progress` while it runs a slow test.
-///
-/// Lockstep does not simulate a node's sleeps, threads and clocks, so fuzzing also traces its first
-/// few tests, or all of them if the program may use such things.
 SeedSearchResult search_seeds(
     const SeedTests& tests, const SeedLimits& limits,
     const OnProgress& on_progress = [](const std::string&) {});

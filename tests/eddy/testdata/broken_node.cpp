@@ -67,7 +67,6 @@ class BrokenNode {
     }
     glomers::ensure(!has("broken-invariant"), "this node has no bug");
     for (volatile bool loops = has("endless"); loops;) continue;
-    if (has("alarm") && requests_ == 1) alarm(30);  // in real time, a simulation is over by then
     if (has("garbage")) std::puts("this is no JSON");
     Json body = {{"type", "echo_ok"}, {"echo", request.body.at("echo")}};
     if (has("wrong-echo") && now_and_then()) body["echo"] = "something else";
@@ -272,8 +271,7 @@ const std::vector<std::string>& bug_names() {
                                                  "refused-init",
                                                  "unknown-destination",
                                                  "broken-invariant",
-                                                 "endless",
-                                                 "alarm"};
+                                                 "endless"};
   return names;
 }
 
@@ -289,5 +287,5 @@ int main(int argc, char** argv) {
                           "--bug: there is no bug '" + bug + "'");
   glomers::Node node;
   eddy::BrokenNode handlers(node, bug);
-  return node.run({.becomes_quiescent = true});
+  return node.run();
 }

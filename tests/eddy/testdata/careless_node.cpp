@@ -1,4 +1,4 @@
-// A node for echo, unique-ids and broadcast that makes one mistake outside its protocol. The
+// A node for echo and broadcast that makes one mistake outside its protocol. The
 // argument names it. A simulator notices these only if it runs the program as it is.
 
 #include <unistd.h>
@@ -58,7 +58,6 @@ void err_in_handler(const std::string& how, Node& node) {
     std::ofstream(std::getenv("CARELESS_WAITS")) << "yes";
     for (;;) usleep(1000);
   }
-  if (how == "late-file") std::ofstream("state") << "never synced";
   if (how == "two-invariants") {  // the second breaks only in a cluster that the user never runs
     static int count = 0;
     ensure(++count < 4, "log: invariant 1");
@@ -91,10 +90,6 @@ int main(int argc, char** argv) {
     node.reply(request, {{"type", "echo_ok"},
                          {"echo", has_stalled || is_off ? Json() : request.body.at("echo")}});
     if (how == "throw") throw std::out_of_range("no such peer");
-  });
-  node.on("generate", [&](const Message& request) {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    node.reply(request, {{"type", "generate_ok"}, {"id", now / 1us}});
   });
   node.on("topology", [&](const Message& request) {
     node.reply(request, {{"type", "topology_ok"}});

@@ -28,5 +28,5 @@ int main() {
       node.reply(request, {{"type", "read_ok"}, {"value", all}});
     });
   });
-  return node.run({.becomes_quiescent = true});
+  return node.run();
 }

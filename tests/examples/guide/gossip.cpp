@@ -36,5 +36,5 @@ int main(int argc, char** argv) {
   node.on<Gossip>([&](const Message&, const Gossip& gossip) {
     elements.insert(gossip.elements.begin(), gossip.elements.end());
   });
-  return node.run({.guarantees = Guarantees{CrashTolerance::survivors}});
+  return node.run();
 }

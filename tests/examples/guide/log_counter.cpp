@@ -20,5 +20,5 @@ int main() {
   node.on("read", [&](const Message& request) {
     log.read([&, request] { node.reply(request, {{"type", "read_ok"}, {"value", sum}}); });
   });
-  return node.run({.guarantees = Guarantees{CrashTolerance::durable}});
+  return node.run();
 }

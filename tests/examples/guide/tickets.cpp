@@ -20,5 +20,5 @@ void generate(Node& node, const Message& request) {
 int main() {
   Node node;
   node.on("generate", [&](const Message& request) { generate(node, request); });
-  return node.run({.guarantees = Guarantees{CrashTolerance::durable}});
+  return node.run();
 }

@@ -113,12 +113,12 @@ TEST_CASE("each survivor must answer final reads, and must know the keys of lin-
   History history = test.history();
   history.back().type = OpType::fail;
   history.back().error = "net-timeout";
-  const auto first_anomaly = [&](glomers::CrashTolerance tolerance) {
+  const auto first_anomaly = [&](CrashTolerance tolerance) {
     return check_history(find_checker("lin-kv"), history, {}, false, TrialFacts{tolerance})
         .first_anomaly();
   };
-  CHECK(first_anomaly(glomers::CrashTolerance::survivors) == "no-final-read");
-  CHECK(first_anomaly(glomers::CrashTolerance::none) == "");
+  CHECK(first_anomaly(CrashTolerance::survivors) == "no-final-read");
+  CHECK(first_anomaly(CrashTolerance::none) == "");
   history.back().error = {"key-does-not-exist", "no such key"};
   CHECK(contains(test.judge(history), "did not find key 1"));
   CHECK(test.judge(history_of_survivors(history)) == "");

@@ -31,7 +31,7 @@ class CheckCommand : public CommandLine {
  public:
   int check(const std::string& arguments, const std::string& history) {
     write("history", history);
-    return run("check " + arguments + " < history");
+    return run("check " + arguments, redirect(STDIN_FILENO, "history"));
   }
 };
 

@@ -1,5 +1,6 @@
-// eddy as a program. CMake defines EDDY_BROKEN_NODE as the path of a node that has a bug of choice,
-// BUILD as the build directory, and SOURCE as the project's directory.
+// eddy as a program.
+
+#include <sys/resource.h>
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/history.hpp"
@@ -11,15 +12,9 @@ using namespace eddy;
 
 namespace {
 
-const std::string processes = "test --time-limit 1 --rate 50 --bin " EDDY_BROKEN_NODE " ";
+const std::string processes = "test --time-limit 1 --rate 50 --bin broken_node ";
 const std::string simulated =
-    "test --simulate --seed 1 --node-count 1 --time-limit 2 --bin " EDDY_BROKEN_NODE " ";
-
-/// The arguments of the command that is printed after this text.
-std::string command_after(const std::string& output, const std::string& text) {
-  const std::size_t begin = output.find(" test -w", output.find(text)) + 1;
-  return output.substr(begin, output.find('\n', begin) - begin);
-}
+    "test --lockstep --seed 1 --node-count 1 --time-limit 2 --bin broken_node ";
 
 Json latest_results(const CommandLine& eddy) {
   return Json::parse(eddy.text_of("store/latest/results.json"));
@@ -51,13 +46,12 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w ./bank.py --simulate", "no workload './bank.py' and no such file"},
       {"test -w echo", "--bin"},
       {"check -w txn-rw-register --consistency-models ''", "must not be empty"},
-      {"fuzz -w echo --crash-tolerance durable", "needs a fault that kills nodes"},
       {"test -w echo --simulate --rate fast", "fast"},
       {"test -w echo --simulate --seed 18446744073709551616", "--seed"},
-      {"test -w echo --seeds 5 --bin " EDDY_BROKEN_NODE, "--simulate"},
+      {"test -w echo --seeds 5 --bin broken_node", "--simulate"},
       {simulated + "-w echo --time-limt 5", "there is no option --time-limt"},
       {"suite -- --acks local", "takes no arguments after --"},
-      {"explore -w echo --schedule regular --deviations 3", "cannot be combined with"},
+      {"explore --lockstep -w echo --schedule regular --deviations 3", "cannot be combined with"},
       {"test -w echo --bin 'python3 x.py'", "put the node's arguments after --"},
       {simulated + "-w echo --rate inf", "--rate"},
       {simulated + "-w echo --test-count 0", "must be from 1 to"},
@@ -70,13 +64,13 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {simulated + "-w echo --p-loss 0 --nemesis loss", "must be from 1e-06 to 1"},
       {simulated + "-w echo --nemesis crash-stop", "--nemesis crash-stop cannot take effect"},
       {simulated + "-w echo --nemesis one-way", "--nemesis one-way cannot take effect"},
-      {"explore -w echo --node-count 1 --nemesis partition",
+      {"explore --lockstep -w echo --node-count 1 --nemesis partition",
        "--nemesis partition cannot take effect"},
-      {"explore -w echo --operations 2 --script 'n0 echo 1'", "cannot be combined with"},
+      {"explore --lockstep -w echo --operations 2 --script 'n0 echo 1'", "cannot be combined with"},
       {simulated + "-w echo --operations 5,5", "--operations"},
       {simulated + "-w echo --consistency-models PRAM", "PRAM"},
       {simulated + "-w echo -- --bug no-such-bug", "no-such-bug"},
-      {simulated + "-w echo -- --bgu 3", "--bug"}};
+      {simulated + "-w echo -- --bgu 3", "--bgu"}};
   for (const auto& [arguments, text] : cases) {
     const int status = eddy.run(arguments);
     INFO(arguments << ": " << eddy.output());
@@ -119,7 +113,11 @@ TEST_CASE("if the store cannot be written, the verdict is printed all the same")
   CHECK(contains(eddy.output(), "verdict     INVALID\nwhy "));
   CHECK(contains(eddy.output(), "\nagain "));
   CHECK_FALSE(contains(eddy.output(), "smallest"));
-  CHECK(eddy.run(simulated + "-w echo --rate 100", "ulimit -f 16 && ") == 255);
+  const auto limit_files = [] {
+    const rlimit bytes = {8192, 8192};
+    setrlimit(RLIMIT_FSIZE, &bytes);
+  };
+  CHECK(eddy.run(simulated + "-w echo --rate 100", limit_files) == 255);
   CHECK(contains(eddy.output(), "history.jsonl: File too large\n"));
   CHECK(latest_results(eddy)["valid"] == true);
 }
@@ -127,10 +125,9 @@ TEST_CASE("if the store cannot be written, the verdict is printed all the same")
 TEST_CASE("a verdict that cannot be printed is a failure") {
   if (!std::filesystem::exists("/dev/full")) return;
   CommandLine eddy;
-  eddy.write("full", "#!/bin/sh\nexec \"$@\" >/dev/full");
   for (const std::string& arguments : {simulated + "-w echo", simulated + "-w echo --seeds 2",
                                        std::string("check -w echo store/latest")}) {
-    CHECK(eddy.run(arguments, "./full ") == 255);
+    CHECK(eddy.run(arguments, CommandLine::redirect(STDOUT_FILENO, "/dev/full")) == 255);
     CHECK(contains(eddy.output(), "cannot write to standard output"));
   }
 }
@@ -177,6 +174,15 @@ TEST_CASE("options of Maelstrom that have no effect get a note, and leave the ve
   CHECK(contains(eddy.output(), "--nemesis loss did nothing: no node or message"));
 }
 
+TEST_CASE("Fly.io's command for 6c, as copied, injects no partition") {
+  CommandLine eddy;
+  CHECK(eddy.run("test --lockstep -w txn-rw-register --node-count 2 --time-limit 2 --rate 100 "
+                 "--seed 1 --consistency-models read-committed \u2013-nemesis partition") == 0);
+  CHECK(contains(eddy.output(), "It injects no partition"));
+  CHECK(latest_results(eddy)["options"]["nemesis"].empty());
+  CHECK(latest_results(eddy)["options"]["node-arguments"] == Json({"\u2013-nemesis", "partition"}));
+}
+
 TEST_CASE("a checker's mistake is never inconclusive, whatever it is called") {
   CommandLine eddy;
   eddy.write("workload", R"(#!/bin/sh
@@ -189,8 +195,8 @@ TEST_CASE("a checker's mistake is never inconclusive, whatever it is called") {
 TEST_CASE("explore and suite pass on the notes about nodes") {
   if (!why_not_traced("/bin/sh").empty()) return;
   CommandLine eddy;
-  eddy.write("node",
-             "#!/bin/sh\nhead -c 1 /proc/sys/kernel/random/uuid >&2\nexec " EDDY_BROKEN_NODE);
+  eddy.write("node", "#!/bin/sh\nhead -c 1 /proc/sys/kernel/random/uuid >&2\nexec " +
+                         shell_quote(EDDY_BROKEN_NODE));
   CHECK(eddy.run("explore -w echo --bin ./node --script 'n0 echo 1' --deviations 0") == 0);
   CHECK(contains(eddy.output(), "n0 reads /proc/sys/kernel/random/uuid"));
   eddy.write("table", "a | -w echo --node-count 1 --time-limit 1 --bin ./node");
@@ -203,7 +209,7 @@ TEST_CASE("the command of a smallest test has no options of the faults that it h
   CHECK(eddy.run(simulated + "-w echo --rate 50 --node-count 2 --nemesis loss,one-way --p-loss 0.5 "
                              "-- --bug wrong-echo") == 1);
   INFO(eddy.output());
-  CHECK(eddy.run(command_after(eddy.output(), "\nagain ")) == 1);
+  CHECK(eddy.run(eddy.again()) == 1);
 }
 
 TEST_CASE("what happened before a node failed is stored") {
@@ -215,9 +221,9 @@ TEST_CASE("what happened before a node failed is stored") {
 
 TEST_CASE("a signal ends a test, and what happened until then is stored") {
   CommandLine eddy;
-  for (const std::string signal : {"INT", "TERM"}) {
-    CHECK(eddy.run("test -w echo --time-limit 60 --rate 50 --bin " EDDY_BROKEN_NODE,
-                   "timeout --preserve-status --foreground -s " + signal + " 2 ") == 130);
+  for (const int signal_number : {SIGINT, SIGTERM}) {
+    eddy.start("test -w echo --time-limit 1000 --log-net-recv --bin broken_node");
+    CHECK(eddy.signal_after("echo_ok", signal_number) == 130);
     CHECK(contains(eddy.output(), "interrupted"));
     CHECK_FALSE(latest_history(eddy).empty());
     CHECK(latest_results(eddy)["valid"] == "unknown");
@@ -257,7 +263,7 @@ TEST_CASE("the printed command repeats the test exactly") {
   CommandLine eddy;
   REQUIRE(eddy.run(simulated + "-w echo --rate 31.0123456789 --latency 1.0987654321 "
                                "--store 'a b' -- --bug none") == 0);
-  const std::string command = command_after(eddy.output(), "\nagain ");
+  const std::string command = eddy.again();
   INFO(command);
   REQUIRE(eddy.run(command) == 0);
   CHECK(eddy.text_of("store/latest/history.jsonl") == eddy.text_of("a b/latest/history.jsonl"));
@@ -270,7 +276,7 @@ TEST_CASE("a simulated test that fails is shrunk, and the smallest test can be r
   const std::string smallest = eddy.text_of("store/latest/smallest/history.jsonl");
   CHECK_FALSE(smallest.empty());
   CHECK(smallest.size() < eddy.text_of("store/latest/history.jsonl").size() / 2);
-  const std::string command = command_after(eddy.output(), "\nagain ");
+  const std::string command = eddy.again();
   INFO(eddy.output());
   CHECK(contains(command, "--operations "));
   CHECK(eddy.run(command) == 1);
@@ -291,20 +297,22 @@ TEST_CASE("many seeds can be run, even if each of them ends the process") {
 
 TEST_CASE("an exploration that is interrupted says what it has covered") {
   CommandLine eddy;
-  CHECK(eddy.run("explore -w echo --operations 30 --deviations 5 --nemesis loss,pause "
-                 "--bin " EDDY_BROKEN_NODE,
-                 "timeout --preserve-status -s INT 2 ") == 130);
-  CHECK(contains(eddy.output(), "schedules run"));
+  eddy.start(
+      "explore --lockstep -w echo --operations 30 --deviations 5 --nemesis loss,pause --bin "
+      "broken_node");
+  CHECK(eddy.signal_after("schedules run", SIGINT) == 130);  // its progress
+  CHECK(contains(eddy.text_of("output"), "schedules run"));
 }
 
 TEST_CASE("a single schedule can be run") {
   CommandLine eddy;
   // The network is whole only when the last of two cuts has ended.
-  CHECK(eddy.run("explore -w broadcast --strict --nemesis partition --node-count 2 --window 12000 "
+  CHECK(eddy.run("explore --lockstep -w broadcast --strict --nemesis partition --node-count 2 "
+                 "--window 12000 "
                  "--long-fault 5000 --script 'n0 broadcast 1; wait 4500; n1 read; wait 3000; n1 "
                  "read' --schedule 2:cut,5:cut") == 0);
 
-  const std::string one = "explore -w echo --bin " EDDY_BROKEN_NODE " --script 'n0 echo 1' ";
+  const std::string one = "explore --lockstep -w echo --bin broken_node --script 'n0 echo 1' ";
   CHECK(eddy.run(one + "--schedule regular -- --bug exit") == 1);
   CHECK(contains(eddy.output(), "exited with status 3"));
   CHECK(eddy.run(one + "--nemesis loss --schedule 0:lost") == 254);
@@ -320,11 +328,11 @@ TEST_CASE("a program is tested as a workload like any other") {
   CHECK(contains(eddy.output(), "store/tiny/"));
   CHECK(eddy.run("check -w ./tiny.sh store/latest") == 0);
   CHECK(eddy.run(tiny + "--seeds 5") == 0);
-  CHECK(eddy.run("explore -w ./tiny.sh --operations 2 --bin " EDDY_BROKEN_NODE) == 0);
+  CHECK(eddy.run("explore --lockstep -w ./tiny.sh --operations 2 --bin broken_node") == 0);
   CHECK(eddy.run(tiny + "-- --bug wrong-echo") == 1);
   INFO(eddy.output());
   CHECK(contains(eddy.output(), "other: c1 of n0 is wrong"));
-  CHECK(eddy.run(command_after(eddy.output(), "\nagain ")) == 1);
+  CHECK(eddy.run(eddy.again()) == 1);
   // A finding may have the name of a built-in one, without its details.
   eddy.write("tiny.sh", R"(#!/bin/sh
     test $1 = check && echo 'poll-skip: so it seems' || echo '{"type": "echo", "echo": 7}')");
@@ -355,13 +363,13 @@ TEST_CASE("each naive node fails as the README of its challenge shows", "[.slow]
               "--latency-dist exponential --consistency-models read-committed",
               "G1b",
               "-w txn-rw-register --node-count 1 --rate 50 --consistency-models read-committed"}}) {
-    const std::string test = "test --simulate --seed 1 --time-limit 10 --bin " BUILD "/" +
+    const std::string test = "test --lockstep --seed 1 --time-limit 10 --bin build/" +
                              node.directory + "/naive_" + node.directory + " ";
     CHECK(eddy.run(test + node.failing_options) == 1);
     INFO(node.directory << ": " << eddy.output());
     CHECK(contains(eddy.output(), node.anomaly));
     CHECK(eddy.run(test + node.passing_options) == 0);
   }
-  CHECK(eddy.run("test -w echo --node-count 1 --bin " BUILD "/echo/naive_echo") == 255);
+  CHECK(eddy.run("test -w echo --node-count 1 --bin build/echo/naive_echo") == 255);
   CHECK(contains(eddy.output(), "does it flush its output"));
 }

@@ -1,32 +1,16 @@
-#include <sys/wait.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <atomic>
-#include <chrono>
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
-#include <functional>
-#include <future>
-#include <sstream>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/cluster/os.hpp"
+#include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 
-// CMake defines EDDY as the path of the program, and COMPATIBILITY_PROGRAMS as that of this
-// directory.
-
 namespace eddy {
 namespace {
-
-namespace fs = std::filesystem;
 
 /// A program in another language, with the exit status that the real Maelstrom gives it, and what
 /// eddy has to print.
@@ -188,54 +172,21 @@ const std::vector<Stranger>& bugs() {
   return all;
 }
 
-struct StrangerRun {
-  int status;
-  std::string output;
-};
-
-/// The marker is an argument of the node, by which processes that outlive the test can be found.
-StrangerRun outcome_of(const Stranger& stranger, const std::string& options,
-                       const fs::path& directory, const std::string& marker) {
-  fs::create_directories(directory);
-  const std::string command = "cd " + directory.string() + " && env -u PYTHONUNBUFFERED " + EDDY +
-                              " test --seed 1 " + options + " --bin " + COMPATIBILITY_PROGRAMS +
-                              "/" + stranger.program + " " + stranger.test +
-                              (contains(stranger.test, " -- ") ? " " : " -- ") + marker +
-                              " > output 2> errors; status=$?; cat errors >> output; exit $status";
-  const int status = std::system(command.c_str());
-  std::ostringstream output;
-  output << std::ifstream(directory / "output").rdbuf();
-  return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, output.str()};
+/// The node gets this as an argument, by which processes that outlive the test can be found.
+std::string marker_of(const CommandLine& eddy) {
+  return eddy.directory().filename();
 }
 
-/// Waits until no process with the marker is left.
-bool ends(const std::string& marker) {
-  for (int tries = 0; tries < 10'000; ++tries) {
-    if (!process_lives(marker)) return true;
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
-  return false;
+void start_test(CommandLine& eddy, const Stranger& stranger, const std::string& options) {
+  eddy.start(fmt::format("test --seed 1 {} --bin testdata/compatibility/{} {} {}", options,
+                         stranger.program, stranger.test, marker_of(eddy)),
+             [] { unsetenv("PYTHONUNBUFFERED"); });
 }
 
 /// An interpreter may take longer to start on a busy machine than eddy or its clients wait.
-bool started_too_late(const StrangerRun& result) {
-  return contains(result.output, "did not reply to init within 10 s") ||
-         contains(result.output, "operations succeeded: ");
-}
-
-/// Runs several at a time, as each of them mostly waits.
-std::vector<StrangerRun> run_all(std::size_t count,
-                                 const std::function<StrangerRun(std::size_t)>& run) {
-  const std::size_t at_once = 8 * std::max(1U, std::thread::hardware_concurrency());
-  std::vector<StrangerRun> outcomes(count);
-  std::atomic<std::size_t> next = 0;
-  std::vector<std::future<void>> runners;
-  for (std::size_t i = 0; i < at_once; ++i)
-    runners.push_back(std::async(std::launch::async, [&] {
-      for (std::size_t mine = next++; mine < count; mine = next++) outcomes[mine] = run(mine);
-    }));
-  for (std::future<void>& each : runners) each.get();
-  return outcomes;
+bool started_too_late(const std::string& output) {
+  return contains(output, "did not reply to init within 10 s") ||
+         contains(output, "operations succeeded: ");
 }
 
 std::string first_lines(const std::string& text, int count) {
@@ -247,28 +198,28 @@ std::string first_lines(const std::string& text, int count) {
 
 /// What eddy has to say must stand in so many of its first lines.
 void check_all(const std::vector<Stranger>& all, const std::string& options, int lines) {
-  const fs::path directory = fs::temp_directory_path() / ("strangers-" + std::to_string(getpid()));
-  const auto marker = [&](std::size_t i) {
-    return directory.filename().string() + "-" + std::to_string(i) + "-";
-  };
-  const auto run = [&](std::size_t i) {
-    return outcome_of(all[i], options, directory / std::to_string(i), marker(i));
-  };
-  const std::vector<StrangerRun> outcomes = run_all(all.size(), run);
+  const std::int64_t at_once = 8 * std::max(1U, std::thread::hardware_concurrency());  // they wait
+  std::vector<CommandLine> runs(all.size());
   for (std::size_t i = 0; i < all.size(); ++i) {
-    const bool may_be_busy = outcomes[i].status != all[i].status && started_too_late(outcomes[i]);
-    const StrangerRun result = may_be_busy ? run(i) : outcomes[i];
-    INFO(all[i].program << " " << all[i].test << "\n" << result.output);
-    CHECK(result.status == all[i].status);
-    for (const std::string& text : all[i].says)
-      CHECK(contains(first_lines(result.output, lines), text));
-    CHECK(ends(marker(i)));
+    eventually([&] { return std::ranges::count_if(runs, &CommandLine::is_running) < at_once; });
+    start_test(runs[i], all[i], options);
   }
-  fs::remove_all(directory);
+  for (CommandLine& eddy : runs) eddy.wait();
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    CommandLine& eddy = runs[i];
+    if (eddy.wait() != all[i].status && started_too_late(eddy.output()))
+      start_test(eddy, all[i], options);
+    const int status = eddy.wait();
+    INFO(all[i].program << " " << all[i].test << "\n" << eddy.output());
+    CHECK(status == all[i].status);
+    for (const std::string& text : all[i].says)
+      CHECK(contains(first_lines(eddy.output(), lines), text));
+    CHECK(eventually([&] { return !process_lives(marker_of(eddy)); }));
+  }
 }
 
 bool has_python() {
-  if (std::system("python3 -c '' 2>/dev/null") == 0) return true;
+  if (command_succeeds({"python3", "--version"})) return true;
   WARN("python3 is missing: this test is left out (scripts/setup.sh installs it)");
   return false;
 }

@@ -1,5 +1,4 @@
-// What eddy's documents say must be true. CMake defines SOURCE as the project's directory, and
-// EDDY_BROKEN_NODE as the path of a node.
+// What eddy's documents say must be true. CMake defines SOURCE as the project's directory.
 
 #include <filesystem>
 
@@ -29,8 +28,8 @@ std::vector<std::string> code_blocks(const std::string& document, const std::str
 TEST_CASE("Maelstrom's options work, do nothing and say so, or are refused") {
   CommandLine eddy;
   eddy.write("NAMES", "n7\nn8\n");
-  const std::string test = "test --simulate --seed 1 --time-limit 1 -w echo ";
-  for (const std::string options : {"--bin " EDDY_BROKEN_NODE,
+  const std::string test = "test --lockstep --seed 1 --time-limit 1 -w echo ";
+  for (const std::string options : {"--bin broken_node",
                                     "--node-count 3",
                                     "--nodes 'a, b'",
                                     "-n a -n b",

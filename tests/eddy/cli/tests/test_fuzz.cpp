@@ -11,27 +11,26 @@ using namespace eddy;
 TEST_CASE("fuzz passes correct nodes, and says what it has covered") {
   CommandLine eddy;
   for (const std::string workload : {"unique-ids", "broadcast", "g-counter", "txn-rw-register"}) {
-    const int status = eddy.run("fuzz --seed 1 --seeds 8 --jobs 1 -w " + workload);
+    const int status = eddy.run("fuzz --lockstep --seed 1 --seeds 8 --jobs 1 -w " + workload);
     INFO(eddy.output());
     CHECK(status == 0);
     CHECK(contains(eddy.output(), "8 passed, 0 inconclusive, 0 failed"));
     CHECK(contains(eddy.output(), "services, kill, skew"));
   }
-  CHECK(contains(eddy.output(), "checked     causal"));
+  CHECK(contains(eddy.output(), "checked     read-committed"));
 }
 
 TEST_CASE("fuzz shrinks a failure, names its faults, and prints a command that repeats it") {
   CommandLine eddy;
-  const std::string fuzz = "fuzz -w broadcast --seed 1 --jobs 1 --bin " BUILD
-                           "/broadcast/naive_broadcast --nemesis duplicate,one-way";
+  const std::string fuzz =
+      "fuzz --lockstep -w broadcast --seed 1 --jobs 1 --bin build/broadcast/naive_broadcast "
+      "--nemesis duplicate,one-way";
   REQUIRE(eddy.run(fuzz) == 1);
   const std::string output = eddy.output();
   INFO(output);
   CHECK(contains(output, "smallest    lost"));
   CHECK(contains(output, "faults      required: one-way\n"));
-  const std::size_t command = output.find(" test -w", output.find("\nagain"));
-  CHECK(eddy.run(output.substr(command, output.find('\n', command) - command) + " --no-shrink") ==
-        1);
+  CHECK(eddy.run(eddy.again() + " --no-shrink") == 1);
   CHECK(contains(eddy.output(), "lost"));
   CHECK(eddy.run(fuzz + " --no-shrink") == 1);
   CHECK_FALSE(contains(eddy.output(), "smallest"));
@@ -40,7 +39,7 @@ TEST_CASE("fuzz shrinks a failure, names its faults, and prints a command that r
 TEST_CASE("fuzz uses only the listed faults, and passes arguments on to the node") {
   CommandLine eddy;
   const std::string fuzz =
-      "fuzz --seed 1 --seeds 5 --no-shrink --node-count 1 --bin " EDDY_BROKEN_NODE;
+      "fuzz --lockstep --seed 1 --seeds 5 --no-shrink --node-count 1 --bin broken_node";
   CHECK(eddy.run(fuzz) == 254);
   CHECK(contains(eddy.output(), "--workload is missing"));
   CHECK(eddy.run(fuzz + " -w lin-kv") == 0);
@@ -56,14 +55,15 @@ TEST_CASE("fuzz uses only the listed faults, and passes arguments on to the node
 TEST_CASE("a targeted test with pauses does not blame a node for a late reply") {
   CommandLine eddy;
   const std::string test =
-      "test -w echo --simulate --seed 1 --strict --targeted --no-shrink --bin " EDDY_BROKEN_NODE;
+      "test -w echo --lockstep --seed 1 --strict --targeted --no-shrink --bin broken_node";
   CHECK(eddy.run(test + " --nemesis pause -- --bug late-reply") == 0);
   CHECK(eddy.run(test + " --nemesis slow -- --bug late-reply") == 1);
 }
 
 TEST_CASE("fuzz does not count faults without effect as covered") {
   CommandLine eddy;
-  CHECK(eddy.run("fuzz -w echo --seed 1 --seeds 8 --nemesis partition,services,skew") == 0);
+  CHECK(eddy.run("fuzz --lockstep -w echo --seed 1 --seeds 8 --nemesis partition,services,skew") ==
+        0);
   CHECK(contains(eddy.output(), " skew\nnot covered partition"));
   CHECK(contains(eddy.output(), "slow, services, pause"));
 }
@@ -77,13 +77,13 @@ TEST_CASE("fuzz tolerates only a few inconclusive tests") {
 
 TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {
   CommandLine eddy;
-  CHECK(eddy.run("fuzz -w echo --seed 1 --time 0.05") == 0);
-  CHECK(eddy.run("test -w echo --simulate --time-limit 1 --seeds 2 --jobs 1") == 0);
-  CHECK(eddy.run("test -w echo --simulate --jobs 1") == 254);
+  CHECK(eddy.run("fuzz --lockstep -w echo --seed 1 --time 0.05") == 0);
+  CHECK(eddy.run("test -w echo --lockstep --time-limit 1 --seeds 2 --jobs 1") == 0);
+  CHECK(eddy.run("test -w echo --lockstep --jobs 1") == 254);
 }
 
 TEST_CASE("a strict test does not pass nodes that stop replying, or ids that a crash repeats") {
-  const std::string node = COMPATIBILITY_PROGRAMS "/gives_no_answer.py";
+  const std::string node = "testdata/compatibility/gives_no_answer.py";
   if (!why_not_traced(node).empty()) return;
   CommandLine eddy;
   const std::string test =
@@ -110,16 +110,18 @@ TEST_CASE("a strict test does not pass nodes that stop replying, or ids that a c
 
 TEST_CASE("faults that could not take effect are refused") {
   CommandLine eddy;
-  CHECK(eddy.run("fuzz -w echo --seeds 1 --node-count 1") == 0);
-  CHECK(eddy.run("fuzz -w echo --seeds 1 --node-count 1 --nemesis partition") == 254);
-  CHECK(eddy.run("explore -w echo --script 'n0 echo 1; wait 5000; n0 echo 2'") == 254);
+  CHECK(eddy.run("fuzz --lockstep -w echo --seeds 1 --node-count 1") == 0);
+  CHECK(eddy.run("fuzz --lockstep -w echo --seeds 1 --node-count 1 --nemesis partition") == 254);
+  CHECK(eddy.run("explore --lockstep -w echo --script 'n0 echo 1; wait 5000; n0 echo 2'") == 254);
   CHECK(contains(eddy.output(), "longer --window"));
-  CHECK(eddy.run("explore -w echo --long-fault 1.5") == 254);  // `again` prints whole milliseconds
+  CHECK(eddy.run("explore --lockstep -w echo --long-fault 1.5") ==
+        254);  // `again` prints whole milliseconds
 }
 
 TEST_CASE("a value in a script for a custom workload must be an object") {
   CommandLine eddy;
   eddy.write("adds.sh", "#!/bin/sh\necho '{\"type\": \"add\"}'\n");
-  CHECK(eddy.run("explore -w ./adds.sh --bin " BUILD "/echo/echo --script 'n0 add 1'") == 254);
+  CHECK(eddy.run("explore --lockstep -w ./adds.sh --bin build/echo/echo --script 'n0 add 1'") ==
+        254);
   CHECK(contains(eddy.output(), "is not a JSON object"));
 }

@@ -2,8 +2,6 @@
 
 #include <sys/resource.h>
 
-#include <thread>
-
 #include "glomers/lockstep.hpp"
 #include "tests/catch.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
@@ -16,9 +14,10 @@ using namespace eddy;
 
 namespace {
 
-const std::string fuzz_careless = "fuzz --jobs 1 --seed 1 --no-shrink --bin " CARELESS_NODE " ";
+const std::string fuzz_careless =
+    "fuzz --lockstep --jobs 1 --seed 1 --no-shrink --bin careless_node ";
 const std::string test_careless =
-    "test --simulate --seed 1 --no-shrink --time-limit 2 --bin " CARELESS_NODE " ";
+    "test --lockstep --seed 1 --no-shrink --time-limit 2 --bin careless_node ";
 
 bool has_tracer() {
   return why_not_traced(CARELESS_NODE).empty();
@@ -28,7 +27,7 @@ TestOptions careless(const std::string& mistake) {
   TestOptions options;
   options.workload = "echo";
   options.bin = CARELESS_NODE;
-  options.simulate = true;
+  options.lockstep = true;
   options.node_arguments = {mistake};
   options.node_count = 1;
   options.time_limit_s = 2;
@@ -41,19 +40,13 @@ rusage usage_of_children() {
   return usage;
 }
 
-/// Returns whether the condition becomes true within a minute.
-bool eventually(const std::function<bool()>& condition) {
-  for (int i = 0; i < 6000 && !condition(); ++i) std::this_thread::sleep_for(10ms);
-  return condition();
-}
-
 }  // namespace
 
 TEST_CASE("a file beside the program has no effect") {
   CommandLine eddy;
   fs::copy_file(BUILD "/broadcast/broadcast", eddy.directory() / "node.so");
   const std::string fuzz =
-      "fuzz --jobs 1 --seed 1 --seeds 20 --no-shrink -w broadcast --bin ./node";
+      "fuzz --lockstep --jobs 1 --seed 1 --seeds 20 --no-shrink -w broadcast --bin ./node";
   CHECK(eddy.run(fuzz) == 254);
   fs::copy_file(BUILD "/broadcast/naive_broadcast", eddy.directory() / "node");
   CHECK(eddy.run(fuzz) == 1);
@@ -87,8 +80,8 @@ TEST_CASE("text on standard output fails a test, with or without a newline") {
 TEST_CASE("a node that ends before it runs is named") {
   CommandLine eddy;
   for (const std::string mistake : {"start-exit", "start-crash", "start-throw"}) {
-    CHECK(eddy.run(fuzz_careless + "-w echo -- " + mistake) == 1);
-    CHECK(contains(eddy.output(), "failed      seed 1: node n"));
+    CHECK(eddy.run(fuzz_careless + "-w echo -- " + mistake) == 254);
+    CHECK(contains(eddy.output(), "lockstep protocol: node n0 "));
   }
 }
 
@@ -108,7 +101,7 @@ TEST_CASE("a node that naps or computes is not called blocked") {
 
 TEST_CASE("a second of virtual time may take long", "[.slow]") {
   CommandLine eddy;
-  CHECK(eddy.run("test --simulate --seed 1 -w kafka --node-count 3 --concurrency 100n "
+  CHECK(eddy.run("test --lockstep --seed 1 -w kafka --node-count 3 --concurrency 100n "
                  "--rate 20000 --time-limit 1") == 0);
 }
 
@@ -124,57 +117,29 @@ TEST_CASE("a test that is running when the time is up gets its verdict") {
   CHECK(stopped.verdict == Verdict::unknown);
 }
 
-TEST_CASE("the command that repeats a traced failure says so") {
+TEST_CASE("virtual time covers the threads and the system's clock of a node of the library") {
   if (!has_tracer()) return;
   CommandLine eddy;
-  REQUIRE(eddy.run(fuzz_careless + "-w unique-ids --seeds 100") == 1);
-  const std::string output = eddy.output();
-  const std::size_t begin = output.find(" test -w", output.find("\nagain"));
-  const std::string again = output.substr(begin, output.find('\n', begin) - begin);
-  CHECK(contains(again, " --trace"));
-  CHECK(eddy.run(again + " --no-shrink") == 1);
-  CHECK(contains(eddy.output(), "duplicated"));
+  for (const std::string habit : {"clock", "thread"})
+    CHECK(eddy.run("fuzz --bin careless_node -w echo --seed 1 --seeds 2 -- " + habit) == 0);
 }
 
-TEST_CASE("fuzz passes a correct node that relies on the system's clock") {
-  if (!has_tracer()) return;
+TEST_CASE("only --lockstep selects lockstep, and a program that lacks it is refused") {
   CommandLine eddy;
-  CHECK(eddy.run(test_careless + "-w echo -- clock") == 1);
-  CHECK(contains(eddy.output(), "which only --trace simulates"));
-  CHECK(eddy.run(fuzz_careless + "-w echo --seeds 5 -- clock") == 0);
-  CHECK(contains(eddy.output(), "all tests are traced"));
-}
-
-TEST_CASE("fuzz traces its first tests even if the program imports nothing suspicious") {
-  if (!has_tracer()) return;
-  CommandLine eddy;
-  CHECK(eddy.run("fuzz --jobs 1 --seed 1 --seeds 1 --no-shrink -w echo --bin " EDDY_BROKEN_NODE
-                 " -- --bug alarm") == 1);
-  CHECK_FALSE(contains(eddy.output(), "all tests are traced"));
-  CHECK(contains(eddy.output(), "found with --trace"));
-}
-
-TEST_CASE("the solutions use nothing that lockstep does not simulate") {
-  for (const auto& solution : fs::directory_iterator(solutions_directory()))
-    CHECK(inspect_program({solution.path()}).unsimulated.empty());
-}
-
-TEST_CASE("a node is traced once it has a thread") {
-  CHECK(resolve(careless("")).hosting == Hosting::lockstep);
-  if (!has_tracer()) return;
-  const Trial trial = run_trial(careless("thread"));
-  CHECK(trial.test.options.trace);
-  CHECK(trial.result.passed());
+  eddy.write("node", fmt::format("#!/bin/sh\nunset {}\nexec {}", glomers::lockstep::variable,
+                                 shell_quote(CARELESS_NODE)));
+  if (has_tracer()) CHECK(eddy.run("test -w echo --bin node --simulate --time-limit 1") == 0);
+  for (const std::string command : {"test", "fuzz", "explore"}) {
+    CHECK(eddy.run(command + " -w echo --lockstep --bin testdata/compatibility/echo.py") == 254);
+    CHECK(contains(eddy.output(), "did not answer in the lockstep protocol"));
+  }
 }
 
 TEST_CASE("a power failure never spares a node's files unnoticed") {
   CommandLine eddy;
   const std::string test = test_careless + "-w echo --nemesis power-failure --nemesis-interval 0.2";
-  CHECK(eddy.run(test + " --concurrency 20n -- late-file") == 254);
-  CHECK(contains(eddy.output(), "needs --trace"));
-  if (!has_tracer()) return;
-  CHECK(eddy.run(test + " -- file") == 0);
-  CHECK(contains(eddy.output(), " --trace"));
+  CHECK(eddy.run(test + " -- file") == (has_tracer() ? 0 : 254));
+  CHECK(contains(eddy.output(), "has to trace the nodes' writes"));
 }
 
 TEST_CASE("an exception is shown, even if it follows the reply") {
@@ -195,10 +160,13 @@ TEST_CASE("a node's saved steps repeat its crash without eddy") {
   CommandLine eddy;
   CHECK(eddy.run(test_careless + "-w echo --node-count 1 -- abort") == 255);
   CHECK(contains(eddy.output(), "node n0 was killed by signal 6"));
-  const std::string replay = fmt::format("{}=1 exec " CARELESS_NODE
-                                         " abort <{}/store/latest/node-logs/n0.steps >/dev/null",
-                                         glomers::lockstep::variable, eddy.directory().string());
-  const int status = std::system(replay.c_str());
+  ChildProcess replay([&]() -> int {
+    setenv(glomers::lockstep::variable, "1", 1);
+    const fs::path steps = eddy.directory() / "store/latest/node-logs/n0.steps";
+    const int null = open("/dev/null", O_WRONLY);
+    exec_program({CARELESS_NODE, "abort"}, {open(steps.c_str(), O_RDONLY), null, null});
+  });
+  const int status = replay.terminate(100s);
   CHECK((WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT));
 }
 
@@ -218,8 +186,9 @@ TEST_CASE("a signal ends eddy, a node that waits, and that node's child") {
     setenv("CARELESS_WAITS", waits.c_str(), 1);
     setenv("TMPDIR", directory.path().c_str(), 1);
     signal(SIGINT, SIG_DFL);
-    exec_program({EDDY, "fuzz", "-w", "echo", "--bin", CARELESS_NODE, "--", "child", name},
-                 {null, null, null});
+    exec_program(
+        {EDDY, "fuzz", "--lockstep", "-w", "echo", "--bin", CARELESS_NODE, "--", "child", name},
+        {null, null, null});
   }
   close(null);
   REQUIRE(eventually([&] { return fs::exists(waits); }));
@@ -231,11 +200,11 @@ TEST_CASE("a signal ends eddy, a node that waits, and that node's child") {
 
 TEST_CASE("a seed has the same result with one job and with several") {
   CommandLine eddy;
-  const std::string fuzz = "fuzz -w kafka --seed 1 --seeds 6 --jobs ";
+  const std::string fuzz = "fuzz --lockstep -w kafka --seed 1 --seeds 6 --jobs ";
   CHECK(eddy.run(fuzz + "1") == 0);
-  const std::string with_one = eddy.output().substr(eddy.output().find("tests   "));
+  const std::string with_one = eddy.text_of("output");
   CHECK(eddy.run(fuzz + "3") == 0);
-  CHECK(eddy.output().ends_with(with_one));
+  CHECK(eddy.text_of("output") == with_one);
 }
 
 TEST_CASE("fuzzing is at least three times as fast in lockstep as traced", "[.slow]") {
@@ -251,6 +220,6 @@ TEST_CASE("fuzzing is at least three times as fast in lockstep as traced", "[.sl
     return children_cpu_s() - before;
   };
   double ratio = 0;  // the best of several rounds, as a busy machine may slow one side
-  for (int round = 0; round < 5 && ratio < 3; ++round) ratio = cpu_s("--trace") / cpu_s("");
+  for (int round = 0; round < 5 && ratio < 3; ++round) ratio = cpu_s("") / cpu_s("--lockstep");
   CHECK(ratio >= 3);
 }

@@ -55,20 +55,6 @@ TEST_CASE("invalid options are refused with the reason") {
                  "slash"));
 }
 
-TEST_CASE("a strict test with kill needs a node that survives it") {
-  for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
-    TestOptions options = simulation_options(workload);
-    options.faults = {FaultKind::kill};
-    const bool is_kafka = options.workload == "kafka";
-    options.node_arguments = is_kafka ? Strings{"--acks", "local"} : Strings{};
-    CHECK(error_of(options) == "");
-    options.strict = true;
-    CHECK(contains(error_of(options), "not durable"));
-    options.node_arguments = is_kafka ? Strings{} : Strings{"--durable"};
-    CHECK(error_of(options) == "");
-  }
-}
-
 TEST_CASE("the numbers of operations are written as ranges") {
   TestOptions options;
   options.selected_operations = {0, 1, 2, 3, 4, 9, 17, 18};
@@ -102,7 +88,7 @@ TEST_CASE("the words of a flag name the values of its enum") {
       options);
   CHECK(options.latency_distribution == Latency::Distribution::uniform);
   CHECK(options.delivery == Network::Delivery::ideal);
-  CHECK(options.crash_tolerance == glomers::CrashTolerance::survivors);
+  CHECK(options.crash_tolerance == CrashTolerance::survivors);
   CHECK(contains(command_line(options),
                  "--latency-dist uniform --delivery ideal --crash-tolerance survivors"));
 }

@@ -20,7 +20,7 @@ class SuiteRunner : public CommandLine {
   Json rows(const std::string& arguments, int expected_status) {
     CHECK(run("suite --json " + arguments) == expected_status);
     INFO(output());
-    const auto table = try_parse(output().substr(output().find("{\n")));  // after the progress
+    const auto table = try_parse(text_of("output"));
     REQUIRE(table);
     return (*table)["rows"];
   }
@@ -73,13 +73,13 @@ TEST_CASE("a suite holds metrics against their limits, and its page links to the
   eddy.write("table",
              "few  | -w broadcast --time-limit 5 --node-count 3 | msgs/op<10\n"
              "many | -w broadcast --time-limit 5 --node-count 3 | msgs/op<0.1\n");
-  const Json rows = eddy.rows("table --simulate", 1);
+  const Json rows = eddy.rows("table --lockstep", 1);
   CHECK(rows[0]["verdict"] == "valid");
   CHECK(rows[1]["verdict"] == "over limit");
   const fs::path report = "store/latest/" + rows[0]["report"].get<std::string>();
   CHECK(contains(eddy.text_of(report), "data-results"));
   CHECK(contains(eddy.text_of("store/latest/index.html"), rows[0]["report"].get<std::string>()));
-  CHECK(eddy.rows("table --simulate --only few", 0).size() == 1);
+  CHECK(eddy.rows("table --lockstep --only few", 0).size() == 1);
   CHECK(eddy.run("suite table --only none") == 254);
   CHECK(contains(eddy.output(), "no such part: none"));
 }
@@ -108,13 +108,12 @@ TEST_CASE("a line that is no part is an error that names it") {
 TEST_CASE("a signal ends a suite with its tests, and the page shows what was done") {
   SuiteRunner eddy;
   const std::string marker = "suite-" + std::to_string(getpid());
-  eddy.write("programs/echo", "#!/bin/sh\necho started >&2\nsleep 1000 # " + marker);
-  eddy.write("table", "fast | -w echo --simulate --bin " EDDY_BROKEN_NODE
-                      "\r\n"
-                      "slow | -w echo --node-count 1 -- " +
-                          marker + "\r\n");
-  CHECK(eddy.run("suite table --bin-dir programs",
-                 "timeout --preserve-status --foreground -s TERM 2 ") == 130);
+  eddy.write("table",
+             "fast | -w echo --lockstep\r\n"
+             "slow | -w echo --node-count 1 --time-limit 1000 -- " +
+                 marker + "\r\n");
+  eddy.start("suite table");
+  CHECK(eddy.signal_after("finished part fast", SIGTERM) == 130);
   CHECK_FALSE(process_lives(marker));
   const std::string page = eddy.text_of("store/latest/index.html");
   CHECK(contains(page, "\"verdict\":\"valid\""));
@@ -124,47 +123,31 @@ TEST_CASE("a signal ends a suite with its tests, and the page shows what was don
 TEST_CASE("a suite finds programs with other names") {
   SuiteRunner eddy;
   for (const char* name :
-       {"maelstrom-counter", "unique_ids.py", "kafka_log", "broadcast-3e", "broadcast", "txn.js"})
+       {"maelstrom-counter", "unique_ids.py", "kafka", "broadcast-3e", "broadcast", "txn.js"})
     eddy.write(fs::path("programs") / name, std::string("#!/bin/sh\necho I am ") + name + " >&2\n");
   const Json rows = eddy.rows("--bin-dir programs --only 2,3a,4,5a,6a", 255);
   CHECK(rows[0]["verdict"] == "failed");
   for (const auto& [part, name] : std::map<std::string, std::string>{{"2", "unique_ids.py"},
                                                                      {"3a", "broadcast"},
                                                                      {"4", "maelstrom-counter"},
-                                                                     {"5a", "kafka_log"},
+                                                                     {"5a", "kafka"},
                                                                      {"6a", "txn.js"}})
     CHECK(contains(eddy.text_of("store/latest/" + part + "/output.txt"), "I am " + name + "\n"));
   CHECK(eddy.run("suite --bin-dir programs --only 2") == 255);
   CHECK(contains(eddy.output(), "/2/output.txt\n"));
 }
 
-TEST_CASE("a program's name says which parts it is for") {
-  const auto program = [](const Strings& names, const char* part, const char* workload) {
-    SuiteRunner eddy;
-    for (const std::string& name : names) eddy.write(name, "");
-    return find_program(eddy.directory(), part, workload).filename().string();
-  };
-  const Strings words = {"grow-only-counter", "uid-generation",  "replicated-logs",
-                         "TotallyAvailable",  "txn-list-append", "pn_counter"};
-  CHECK(program(words, "2", "unique-ids") == "uid-generation");
-  CHECK(program(words, "4", "g-counter") == "grow-only-counter");
-  CHECK(program(words, "5b", "kafka") == "replicated-logs");
-  CHECK(program(words, "6b-partition", "txn-rw-register") == "TotallyAvailable");
-  CHECK(program(words, "mine", "pn-counter") == "pn_counter");
-  CHECK(program(words, "1", "echo") == "");
-  const Strings numbers = {"3a-broadcast", "broadcast3c.py", "03_d", "challenge-4", "05-echo"};
-  CHECK(program(numbers, "3a", "broadcast") == "3a-broadcast");
-  CHECK(program(numbers, "3b", "broadcast") == "broadcast3c.py");
-  CHECK(program(numbers, "3c", "broadcast") == "broadcast3c.py");
-  CHECK(program(numbers, "3d", "broadcast") == "03_d");
-  CHECK(program(numbers, "3e", "broadcast") == "");
-  CHECK(program(numbers, "4", "g-counter") == "challenge-4");
-  CHECK(program(numbers, "5a", "kafka") == "");
-  CHECK(program({"broadcast", "efficient-broadcast"}, "3e", "broadcast") == "efficient-broadcast");
-  CHECK(program({"broadcast", "broadcast_bad"}, "3a", "broadcast") == "broadcast");
-  CHECK(program({"efficient-multi-kafka", "multi-kafka"}, "5b", "kafka") == "multi-kafka");
-  CHECK(program({"broadcast_c"}, "3e", "broadcast") == "broadcast_c");
-  CHECK(program({"broadcast-a", "broadcast-b"}, "3b", "broadcast") == "broadcast-b");
+TEST_CASE("a suite runs no program whose name is not that of a workload") {
+  SuiteRunner eddy;
+  for (const char* name : {"clean-logs.sh", "generate.sh", "broadcast-efficiency-part-1.sh",
+                           "broadcast-efficiency-part-2.sh", "echo.py", "echo.js"})
+    eddy.write(fs::path("programs") / name, "#!/bin/sh\n");
+  const Json rows = eddy.rows("--bin-dir programs --only 1,2,3e,5a", 2);
+  CHECK(rows.size() == 4);
+  for (const Json& row : rows) {
+    CHECK(row["verdict"] == "not run");
+    CHECK(contains(row["why"], "--program"));
+  }
 }
 
 TEST_CASE("a suite does not mistake the node's arguments for its own options") {
@@ -176,13 +159,13 @@ TEST_CASE("a suite does not mistake the node's arguments for its own options") {
 
 TEST_CASE("the user may name a part's program, and a part without one is not run") {
   SuiteRunner eddy;
-  const std::string parts = "--simulate --quick --only 1,2,3a --program ";
-  const Json rows = eddy.rows(parts + "1=" EDDY_BROKEN_NODE ",3=" EDDY_BROKEN_NODE, 2);
+  const std::string parts = "--lockstep --quick --only 1,2,3a --program ";
+  const Json rows = eddy.rows(parts + "1=broken_node,3=broken_node", 2);
   CHECK(rows[0]["program"] == "broken_node");
   CHECK(rows[1]["verdict"] == "not run");
   CHECK(contains(rows[1]["why"], "--program 2=FILE"));
   CHECK(rows[2]["verdict"] == "valid");
-  for (const char* wrong : {"7=" EDDY_BROKEN_NODE, "1=nothing", EDDY_BROKEN_NODE})
+  for (const char* wrong : {"7=broken_node", "1=nothing", "broken_node"})
     CHECK(eddy.run("suite " + parts + wrong) == 254);
 }
 
@@ -220,25 +203,16 @@ for line in sys.stdin:
   CHECK(rows[2]["verdict"] == "not run");
 }
 
-TEST_CASE("a suite passes Maelstrom its own options, and reads its results") {
+TEST_CASE("a suite ends with one table, in the order of its parts") {
   SuiteRunner eddy;
-  eddy.write("programs/echo", "#!/bin/sh\n");
-  eddy.write("maelstrom/maelstrom", R"(#!/bin/sh
-mkdir -p store/latest
-echo "$@" >store/latest/arguments
-echo '{:net {:valid? true}, :workload {:valid? false}, :valid? false}' >store/latest/results.edn
-echo '{:workload :echo}' >store/latest/jepsen.log
-cat >store/latest/history.edn <<END
-{:type :invoke, :f :echo, :value "a", :time 1, :process 0, :index 0}
-{:type :ok, :f :echo, :value {:echo "b", :type "echo_ok", :in_reply_to 1}, :time 2, :process 0, :index 1}
-END
-exit 1
-)");
-  const Json rows = eddy.rows("--bin-dir programs --only 1 --quick --maelstrom maelstrom", 1);
-  CHECK(rows[0]["verdict"] == "invalid");
-  const std::string directory = "store/latest/1/store/latest/";
-  CHECK(eddy.text_of(directory + "arguments") ==
-        "test --bin " + (eddy.directory() / "programs/echo").string() +
-            " -w echo --node-count 1 --time-limit 10 --time-limit 5\n");
-  CHECK(contains(eddy.text_of(directory + "report.html"), "data-results"));
+  eddy.write("table",
+             "long | -w echo --rate 100\nshort | -w echo --time-limit 1 -- --bug chatter\nabsent | "
+             "-w kafka");
+  CHECK(eddy.run("suite table --lockstep --quiescent --program echo=broken_node") == 1);
+  Strings labels;
+  for (const std::string& line : split(eddy.text_of("output"), '\n'))
+    if (line[0] != ' ') labels.push_back(line.substr(0, line.find(' ')));
+  CHECK(labels == Strings{"long", "short", "absent", "table:", "page"});
+  CHECK(contains(eddy.output(), "1 of 3 parts pass, judged by eddy in virtual time"));
+  CHECK(contains(eddy.output(), "quiescence"));
 }

@@ -15,10 +15,11 @@ using namespace std::string_literals;
 namespace {
 
 const std::string simulate_seed_1 = "test --simulate --seed 1 ";
+const std::string lockstep_seed_1 = "test --lockstep --seed 1 ";
 const std::string fuzz_seed_1 = "fuzz --jobs 1 --seed 1 ";
 
 std::string bin(const std::string& program) {
-  return " --bin " VERDICT_PROGRAMS "/" + program + ' ';
+  return " --bin testdata/verdicts/" + program + ' ';
 }
 
 bool can_run_python_in_virtual_time() {
@@ -70,34 +71,33 @@ TEST_CASE("every command gives a node the same verdict, for the same reason") {
                          {"-w kafka --node-count 2", "none", "sent nothing to each other"},
                          {"-w txn-rw-register --node-count 2 --consistency-models read-committed",
                           "none", "sent nothing to each other"}}) {
-    const std::string node = ' ' + options + " --bin " EDDY_BROKEN_NODE " -- --bug " + bug;
+    const std::string node = ' ' + options + " --bin broken_node -- --bug " + bug;
     CAPTURE(node);
     const std::string test = " --strict --time-limit 5 --rate 20" + node;
     const auto expect = [&, &why = why](int expected, const std::string& command) {
       eddy.expect(expected, command);
       eddy.expect_output(why);
     };
-    expect(status, simulate_seed_1 + "--no-shrink" + test);
+    expect(status, lockstep_seed_1 + "--no-shrink" + test);
     const std::string verdict = split(eddy.output(), '\n').at(0);
     eddy.expect(status, "check store/latest");
     CHECK(split(eddy.output(), '\n').at(0) == verdict);
     eddy.write("table", "part | -w echo" + test);
-    expect(status, "suite --simulate table");
+    expect(status, "suite --lockstep table");
     const int of_search = status == 255 ? 1 : status;
-    expect(of_search, simulate_seed_1 + "--seeds 2 --no-shrink" + test);
-    expect(of_search, fuzz_seed_1 + "--seeds 3 --no-shrink" + node);
-    expect(of_search, "explore --strict --deviations 0 --operations 30" + node);
+    expect(of_search, lockstep_seed_1 + "--seeds 2 --no-shrink" + test);
+    expect(of_search, fuzz_seed_1 + "--lockstep --seeds 3 --no-shrink" + node);
+    expect(of_search, "explore --lockstep --strict --deviations 0 --operations 30" + node);
   }
 }
 
 TEST_CASE("every command notes what only a strict test rejects") {
   VerdictRunner eddy;
-  const std::string node =
-      "-w broadcast --node-count 1 --bin " EDDY_BROKEN_NODE " -- --bug garbage-read";
+  const std::string node = "-w broadcast --node-count 1 --bin broken_node -- --bug garbage-read";
   eddy.write("table", "part | " + node);
   for (const std::string& command :
-       {simulate_seed_1 + node, "check store/latest"s, simulate_seed_1 + "--seeds 2 " + node,
-        "suite --simulate table"s, "explore --deviations 0 --operations 30 " + node}) {
+       {lockstep_seed_1 + node, "check store/latest"s, lockstep_seed_1 + "--seeds 2 " + node,
+        "suite --lockstep table"s, "explore --lockstep --deviations 0 --operations 30 " + node}) {
     eddy.expect(0, command);
     eddy.expect_output("--strict would fail this test: never-broadcast");
   }
@@ -107,11 +107,11 @@ TEST_CASE("an empty option is an error") {
   VerdictRunner eddy;
   eddy.write("nobody", "\n");
   for (const char* command :
-       {"fuzz -w broadcast --bin ''",
-        "test -w broadcast --simulate --bin=", "explore -w broadcast --bin ''",
-        "fuzz -w broadcast --nemesis ''", "test -w echo --simulate --nemesis kill --nemesis ''",
-        "test -w echo --simulate --nodes ,", "test -w echo --simulate --nodes-file nobody",
-        "test -w echo --simulate --strict=", "explore -w echo --script ' '", "suite --maelstrom ''",
+       {"fuzz --lockstep -w broadcast --bin ''", "test -w broadcast --lockstep --bin=",
+        "explore --lockstep -w broadcast --bin ''", "fuzz --lockstep -w broadcast --nemesis ''",
+        "test -w echo --lockstep --nemesis kill --nemesis ''", "test -w echo --lockstep --nodes ,",
+        "test -w echo --lockstep --nodes-file nobody",
+        "test -w echo --lockstep --strict=", "explore --lockstep -w echo --script ' '",
         "suite --only ''", "suite --bin-dir ''", "suite ''", "check -w echo ''", "report ''"}) {
     eddy.expect(254, command);
     eddy.expect_output("empty");
@@ -120,40 +120,27 @@ TEST_CASE("an empty option is an error") {
 
 TEST_CASE("the default program is named") {
   VerdictRunner eddy;
-  for (const char* command :
-       {"test --simulate --time-limit 1", "fuzz --seeds 1", "explore --deviations 0"}) {
+  for (const char* command : {"test --lockstep --time-limit 1", "fuzz --lockstep --seeds 1",
+                              "explore --lockstep --deviations 0"}) {
     eddy.expect(0, command + " -w echo"s);
     eddy.expect_output("solutions/echo");
   }
 }
 
-TEST_CASE("an option of eddy's own is refused if it can have no effect") {
-  VerdictRunner eddy;
-  eddy.write("custom.sh", "#!/bin/sh\necho '{\"type\": \"add\"}'\n");
-  for (const char* options :
-       {"-w broadcast --crash-tolerance durable",
-        "-w broadcast --nemesis pause --crash-tolerance survivors",
-        "-w echo --nemesis kill --crash-tolerance durable",
-        "-w ./custom.sh --bin " EDDY_BROKEN_NODE " --nemesis kill --crash-tolerance durable",
-        "-w echo --delivery ideal"})
-    eddy.expect(254, simulate_seed_1 + options);
-  eddy.expect(254, "explore -w broadcast --nemesis loss --crash-tolerance durable");
-}
-
 TEST_CASE("what was not tested is not called tested") {
   VerdictRunner eddy;
   const std::string naive =
-      " -w broadcast --bin " BUILD "/broadcast/naive_broadcast --nemesis services";
-  eddy.expect(2, fuzz_seed_1 + "--seeds 5" + naive);
+      " -w broadcast --bin build/broadcast/naive_broadcast --nemesis services";
+  eddy.expect(2, fuzz_seed_1 + "--lockstep --seeds 5" + naive);
   eddy.expect_line("verdict", "--nemesis services had no effect");
-  eddy.expect(0, simulate_seed_1 + "--time-limit 2" + naive);
+  eddy.expect(0, lockstep_seed_1 + "--time-limit 2" + naive);
   eddy.expect_line("note", "--nemesis services did nothing");
-  eddy.expect(0, "explore -w echo --nemesis loss --bin " BUILD "/echo/echo");
+  eddy.expect(0, "explore --lockstep -w echo --nemesis loss --bin build/echo/echo");
   eddy.expect_line("note", "--nemesis loss did nothing");
 
-  eddy.expect(0, fuzz_seed_1 + "-w echo --time 0.001");
+  eddy.expect(0, fuzz_seed_1 + "--lockstep -w echo --time 0.001");
   eddy.expect_output("only 1 test fitted into the time");
-  eddy.expect(0, fuzz_seed_1 + "-w echo --time 1000 --seeds 2");
+  eddy.expect(0, fuzz_seed_1 + "--lockstep -w echo --time 1000 --seeds 2");
   CHECK_FALSE(contains(eddy.output(), "fitted"));
 }
 
@@ -169,8 +156,9 @@ TEST_CASE("the report of a race detector fails a strict test") {
 
 TEST_CASE("shrinking keeps the invariant that it started with") {
   VerdictRunner eddy;
-  eddy.expect(255, simulate_seed_1 + "-w echo --node-count 2 --time-limit 2 --bin " CARELESS_NODE
-                                     " -- two-invariants");
+  eddy.expect(255,
+              lockstep_seed_1 +
+                  "-w echo --node-count 2 --time-limit 2 --bin careless_node -- two-invariants");
   for (const char* label : {"error", "smallest"}) eddy.expect_line(label, "invariant 1");
 }
 
@@ -186,7 +174,8 @@ TEST_CASE("a value that the naive broadcast loses shrinks to one operation") {
   VerdictRunner eddy;
   for (const char* seed : {"100", "400", "700", "1200"}) {
     eddy.expect(
-        1, "fuzz --jobs 1 -w broadcast --bin " BUILD "/broadcast/naive_broadcast --seed "s + seed);
+        1, "fuzz --lockstep --jobs 1 -w broadcast --bin build/broadcast/naive_broadcast --seed "s +
+               seed);
     eddy.expect_line("failed", "never received value");  // only the messages show that
     const Strings lines = split(eddy.text_of("store/latest/smallest/history.jsonl"), '\n');
     CHECK(std::ranges::count_if(lines, [](const std::string& line) {
@@ -225,8 +214,7 @@ TEST_CASE("a daemon that a node starts ends with the test") {
   eddy.expect(0, "test -w echo --node-count 1 --time-limit 0.5" + bin("echo_slips.py") + "daemon " +
                      marker);
   CHECK_FALSE(process_lives(marker));
-  eddy.expect(0,
-              simulate_seed_1 + "-w echo --time-limit 1 --bin " CARELESS_NODE " daemon " + marker);
+  eddy.expect(0, lockstep_seed_1 + "-w echo --time-limit 1 --bin careless_node daemon " + marker);
   CHECK_FALSE(process_lives(marker));
 }
 #endif
@@ -247,7 +235,8 @@ TEST_CASE("after the faults, a strict test requires every node to accept a write
   eddy.expect(1, counter + "--strict --nemesis loss");
   eddy.expect_line("why", "no-final-write: n0 no longer accepts writes");
   CHECK_FALSE(contains(eddy.output(), "`cas` to"));  // it retries that one
-  eddy.expect(1, "check --strict -w g-counter < store/latest/history.jsonl");
+  eddy.write("copy", eddy.text_of("store/latest/history.jsonl"));
+  eddy.expect(1, "check --strict -w g-counter copy");
   eddy.expect(0, counter + "--nemesis loss");
 
   eddy.expect(1, simulate_seed_1 +
@@ -279,22 +268,19 @@ TEST_CASE("a strict check needs a final read, and any check a complete history")
   eddy.expect_line("why", "no-final-read");
 
   // Maelstrom 0.2.3 leaves out the results of its final polls.
-  eddy.write("maelstrom/maelstrom", R"(#!/bin/sh
-mkdir -p store/latest && cd store/latest
-echo '{:workload :kafka}' >jepsen.log
-echo '{:workload {:valid? true, :worst-realtime-lag {:lag 0.25}}, :valid? true}' >results.edn
-cat >history.edn <<END
+  eddy.write("maelstrom/jepsen.log", "{:workload :kafka}");
+  eddy.write("maelstrom/results.edn", "{:workload {:valid? true}, :valid? true}");
+  eddy.write("maelstrom/history.edn", R"(
 {:time 1, :type :invoke, :process 0, :f :send, :value [[:send "1" 7]]}
 {:time 2, :type :ok, :process 0, :f :send, :value [[:send "1" [0 7]]]}
 {:time 3, :type :info, :process :nemesis, :f :start-partition, :value [:isolated {"n0" #{}}]}
 {:time 4, :type :info, :process :nemesis, :f :stop-partition, :value :network-healed}
 {:time 30000000000, :type :invoke, :process 0, :f :poll, :value [[:poll]]}
 {:time 30000000001, :type :ok, :process 0, :f :poll, :value [[:poll]]}
-END
 )");
-  eddy.expect(0, "suite --maelstrom maelstrom --only 5a");
-  eddy.expect_output("lag-s 0.25\n                          note: --nemesis partition did nothing");
-  eddy.expect(2, "check store/latest/5a/store/latest");
+  eddy.expect(0, "report maelstrom");
+  CHECK(contains(eddy.text_of("maelstrom/report.html"), "data-results"));
+  eddy.expect(2, "check maelstrom");
   eddy.expect_line("why", "the history is incomplete");
 }
 
@@ -359,7 +345,7 @@ TEST_CASE("the first line names the request for which a node waits in vain") {
 
 TEST_CASE("a node for another workload is told so, whatever the faults") {
   VerdictRunner eddy;
-  eddy.expect(1, fuzz_seed_1 + "--no-shrink -w kafka --bin " BUILD "/broadcast/broadcast");
+  eddy.expect(1, fuzz_seed_1 + "--lockstep --no-shrink -w kafka --bin build/broadcast/broadcast");
   eddy.expect_line("failed", "seed 1: not-supported");
 }
 
@@ -377,7 +363,7 @@ TEST_CASE("a suite runs the program that is named, and no shell") {
 TEST_CASE("a file in the place of the link to the latest test is not replaced") {
   VerdictRunner eddy;
   eddy.write("store/latest", "notes");
-  eddy.expect(255, simulate_seed_1 + "-w echo --time-limit 1");
+  eddy.expect(255, lockstep_seed_1 + "-w echo --time-limit 1");
   eddy.expect_output("cannot write store/latest");
   CHECK(eddy.text_of("store/latest") == "notes");
 }

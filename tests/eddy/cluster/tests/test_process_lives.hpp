@@ -1,17 +1,25 @@
 #pragma once
 
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <string>
 
+#include "tests/eddy/cluster/os.hpp"
+
+/// Runs a command as env(1) does, and discards its output. Returns whether its exit status is 0.
+inline bool command_succeeds(eddy::Strings command) {
+  command.insert(command.begin(), "/usr/bin/env");
+  const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+  eddy::ChildProcess process(command, {null, null, null});
+  close(null);
+  return process.terminate(std::chrono::hours(1)) == 0;
+}
+
 /// Whether there is a process with the word in its command line.
 inline bool process_lives(const std::string& word) {
 #ifdef __APPLE__
-  // The first letter is in brackets, so that the shell's own command line does not match.
-  const std::string pattern = '[' + word.substr(0, 1) + ']' + word.substr(1);
-  return std::system(("pgrep -f '" + pattern + "' >/dev/null").c_str()) == 0;
+  return command_succeeds({"pgrep", "-f", word});
 #else
   for (const auto& process : std::filesystem::directory_iterator("/proc")) {
     std::ostringstream command_line;

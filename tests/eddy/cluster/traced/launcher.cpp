@@ -302,9 +302,9 @@ void Launcher::fill_random_pipe() {
 std::string eddy::why_not_traced(const std::string& bin) {
   struct stat file = {};
   if (stat(bin.c_str(), &file) == 0 && (file.st_mode & (S_ISUID | S_ISGID)) != 0)
-    return "it is setuid or setgid, and would lose its privileges; run without --simulate";
+    return "it is setuid or setgid, and would lose its privileges";
   if (access(traced::proc_path(getpid(), "mem").c_str(), R_OK) != 0)
-    return "there is no /proc here: mount it (mount -t proc proc /proc), or run without --simulate";
+    return "there is no /proc here: mount it (mount -t proc proc /proc)";
   static const bool is_permitted = [] {
     const ChildProcess child([] { return pause(); });
     char byte = 0;
@@ -313,7 +313,7 @@ std::string eddy::why_not_traced(const std::string& bin) {
   }();
   if (is_permitted) return "";
   return "this system does not permit ptrace(2): enable it (in Docker: --cap-add=SYS_PTRACE; "
-         "elsewhere: sysctl kernel.yama.ptrace_scope=1), or run without --simulate";
+         "elsewhere: sysctl kernel.yama.ptrace_scope=1)";
 }
 
 std::string eddy::why_not_repeatable() {

@@ -9,8 +9,7 @@ std::unique_ptr<TracedLoop> make_traced_loop(std::uint64_t, Latency, bool) {
 }
 
 std::string why_not_traced(const std::string&) {
-  return "virtual time for processes needs Linux on x86-64 or 64-bit ARM; use a virtual machine or "
-         "a container, or run without --simulate";
+  return "tracing needs Linux on x86-64 or 64-bit ARM: use a virtual machine or a container";
 }
 
 std::string why_not_repeatable() {

@@ -40,5 +40,5 @@ class TxnListAppend {
 int main() {
   Node node;
   TxnListAppend lists(node);
-  return node.run({.guarantees = Guarantees{CrashTolerance::durable, "strict-serializable"}});
+  return node.run();
 }

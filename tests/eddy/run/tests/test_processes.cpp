@@ -48,7 +48,7 @@ TEST_CASE("a process that breaks the rules ends the test with the reason") {
 
 TEST_CASE("a simulated node that breaks an invariant ends the test with the reason") {
   TestOptions options = process_options("echo", "broken-invariant");
-  options.simulate = true;
+  options.lockstep = true;
   CHECK(contains(run_trial(options).result.error, "this node has no bug"));
 }
 

@@ -20,7 +20,7 @@ using Texts = std::vector<std::string>;
 struct Recorded : Trial {
   explicit Recorded(const std::string& workload = "broadcast", const Script& script = {}) {
     options.workload = workload;
-    options.simulate = true;
+    options.lockstep = true;
     options.node_count = 3;
     history = script.history();
     for (Op& op : history) {
@@ -232,7 +232,7 @@ TEST_CASE("a test is invalid if any part of its results is") {
   }
   SECTION("nodes that never stop sending") {
     test.quiescent = false;
-    CHECK(contains(test.check().explanations[0].sentence.text, "becomes_quiescent"));
+    CHECK(contains(test.check().explanations[0].sentence.text, "--quiescent"));
   }
   SECTION("nodes that differ in the end") {
     test.convergence.emplace().add("convergence", "they differ");
@@ -264,7 +264,7 @@ TEST_CASE("a history of unknown origin is judged, too") {
 TEST_CASE("notes say which options had no effect") {
   TestOptions options;
   options.workload = "echo";
-  options.simulate = true;
+  options.lockstep = true;
   options.node_count = 1;
   options.faults = {FaultKind::partition, FaultKind::pause};
   REQUIRE(option_notes(resolve(options)).size() == 1);
@@ -293,7 +293,7 @@ TEST_CASE("a user's workload may have a request that is always refused") {
 TEST_CASE("a refusal also counts if only the survivors of crashes are judged") {
   Recorded test("/usr/bin/true", Script().read(0, 1).invoke(0, "overdraw").fail(0));
   test.history.back().error = {"precondition-failed", ""};
-  test.options.crash_tolerance = glomers::CrashTolerance::survivors;
+  test.options.crash_tolerance = CrashTolerance::survivors;
   CHECK(test.check().passed());
 }
 

@@ -14,7 +14,6 @@ using namespace eddy;
 namespace {
 
 using Arguments = std::vector<std::string>;
-using glomers::CrashTolerance;
 
 constexpr std::uint64_t seeds = HAS_SANITIZERS ? 2 : 5;
 
@@ -23,7 +22,8 @@ TestOptions solution_test(const std::string& workload, const std::string& fault,
                           const Arguments& arguments = {}) {
   TestOptions options;
   options.workload = workload;
-  options.simulate = true;
+  options.lockstep = true;
+  options.quiescent = true;
   options.node_arguments = arguments;
   options.node_count = 3;
   options.concurrency = "20n";
@@ -53,7 +53,9 @@ void check_survives(const std::string& workload, const Arguments& arguments,
   if (tolerance != CrashTolerance::none) faults.push_back("crash-stop");
   if (tolerance == CrashTolerance::durable) faults.push_back("kill");
   for (const std::string& fault : faults) DYNAMIC_SECTION(fault) {
-      check_passes(solution_test(workload, fault, arguments));
+      TestOptions options = solution_test(workload, fault, arguments);
+      options.crash_tolerance = tolerance;
+      check_passes(options);
     }
 }
 
@@ -119,7 +121,8 @@ void check_recovers(const std::string& workload, const std::string& fault,
 TestOptions efficient_broadcast(double lateness_ms, const Arguments& arguments) {
   TestOptions options;
   options.workload = "broadcast";
-  options.simulate = true;
+  options.lockstep = true;
+  options.quiescent = true;
   options.node_arguments = arguments;
   options.node_count = 25;
   options.rate = 100;

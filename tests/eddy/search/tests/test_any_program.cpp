@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "tests/catch.hpp"
+#include "tests/eddy/cluster/tests/test_process_lives.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
@@ -27,10 +28,10 @@ struct Directory {
   ~Directory() { fs::remove_all(path); }
 };
 
-/// Whether the shell can run this; else the test says that something is left out.
-bool succeeds(const std::string& command) {
-  if (std::system((command + " >/dev/null 2>&1").c_str()) == 0) return true;
-  WARN("left out, as this fails: " << command);
+/// Whether the command succeeds; else the test says that something is left out.
+bool succeeds(const Strings& command) {
+  if (command_succeeds(command)) return true;
+  WARN("left out, as this fails: " << join(command, " "));
   return false;
 }
 
@@ -40,9 +41,9 @@ bool can_trace() {
   return obstacle.empty();
 }
 
-std::string go_node(const Directory& directory, const std::string& source = "node.go") {
-  return "GOCACHE=" BUILD "/go-cache go build -o " + (directory.path / "node").string() +
-         " " PROGRAMS "/" + source;
+Strings go_node(const Directory& directory, const std::string& source = "node.go") {
+  return {"GOCACHE=" BUILD "/go-cache", "go", "build", "-o", directory.path / "node",
+          PROGRAMS "/" + source};
 }
 
 TestOptions test_of(const std::string& workload, const fs::path& bin) {
@@ -158,9 +159,9 @@ TEST_CASE("a seed gives the same history in every language", "[.slow]") {
     python.bin = directory.path / "node";
     check_repeats(python);
   }
-  if (succeeds("node --version")) check_repeats(test_of("echo", PROGRAMS "/echo.js"));
-  if (succeeds("ruby --version")) check_repeats(test_of("echo", PROGRAMS "/echo.rb"));
-  if (succeeds("javac -d " + directory.path.string() + " " PROGRAMS "/Echo.java")) {
+  if (succeeds({"node", "--version"})) check_repeats(test_of("echo", PROGRAMS "/echo.js"));
+  if (succeeds({"ruby", "--version"})) check_repeats(test_of("echo", PROGRAMS "/echo.rb"));
+  if (succeeds({"javac", "-d", directory.path, PROGRAMS "/Echo.java"})) {
     const fs::path script = directory.path / "java";
     std::ofstream(script) << "#!/bin/sh\nexec java -cp " << directory.path.string() << " Echo\n";
     fs::permissions(script, fs::perms::owner_all);

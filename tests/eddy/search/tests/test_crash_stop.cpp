@@ -13,10 +13,11 @@ using namespace eddy;
 namespace {
 
 TestOptions crash_stop_test(const std::string& workload,
-                            std::optional<glomers::CrashTolerance> tolerance = {}) {
+                            std::optional<CrashTolerance> tolerance = {}) {
   TestOptions options;
   options.workload = workload;
-  options.simulate = true;
+  options.lockstep = true;
+  options.quiescent = true;
   options.strict = true;
   options.node_count = 3;
   options.concurrency = "2n";
@@ -62,12 +63,12 @@ TEST_CASE("a minority crashes for good, and its clients move to the survivors") 
   }
 }
 
-TEST_CASE("nodes that keep their data in memory pass as declared, but are not durable") {
+TEST_CASE("nodes that keep their data in memory pass as survivors, but are not durable") {
   for (const char* workload : {"broadcast", "txn-rw-register"}) {
-    TestOptions options = crash_stop_test(workload, glomers::CrashTolerance::durable);
+    TestOptions options = crash_stop_test(workload, CrashTolerance::durable);
     options.node_count = 2;
     REQUIRE(find_loss(options));
-    options.crash_tolerance.reset();
+    options.crash_tolerance = CrashTolerance::survivors;
     const TrialResult results = run_trial(options).result;
     INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.passed());
@@ -76,7 +77,7 @@ TEST_CASE("nodes that keep their data in memory pass as declared, but are not du
 }
 
 TEST_CASE("a loss by a crash shrinks to a few operations") {
-  TestOptions options = crash_stop_test("broadcast", glomers::CrashTolerance::durable);
+  TestOptions options = crash_stop_test("broadcast", CrashTolerance::durable);
   options.faults = {FaultKind::crash_stop, FaultKind::duplicate};
   REQUIRE(find_loss(options));
   const TestOptions smallest = shrink(run_trial(options), [](const std::string&) {});
@@ -96,12 +97,12 @@ TEST_CASE("survivors may probe a crashed node, but must not chatter") {
   CHECK(run_trial(options).result.anomalies().contains("quiescence"));
 }
 
-TEST_CASE("a program that declares nothing is tested as durable, also as a real process") {
+TEST_CASE("crash-stop checks durability by default, also in real time") {
   TestOptions options = crash_stop_test("echo");
   options.bin = EDDY_BROKEN_NODE;
-  options.simulate = false;
+  options.lockstep = false;
   options.time_limit_s = 0.3;
-  CHECK(resolve(options).tolerance == glomers::CrashTolerance::durable);
+  CHECK(resolve(options).tolerance == CrashTolerance::durable);
   const Trial trial = run_trial(options);
   CHECK(trial.result.workload.verdict() == Verdict::valid);
   CHECK_FALSE(fault_spans(trial.history).at(0).has_ended());

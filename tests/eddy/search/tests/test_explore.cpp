@@ -18,7 +18,8 @@ ExploredTest tiny(const std::string& workload, const std::string& script, int no
                   const std::vector<std::string>& faults, const char* bug = nullptr) {
   TestOptions options;
   options.workload = workload;
-  options.simulate = true;
+  options.simulate = options.lockstep = true;
+  options.quiescent = true;
   options.strict = true;
   options.rate = 0;
   options.node_count = nodes;
@@ -161,6 +162,7 @@ TEST_CASE("programs in any language are explored") {
   ExploredTest test = tiny("broadcast", "n0 broadcast 1", 2, {"loss", "slow"});
   test.options.strict = false;
   test.options.bin = PROGRAMS "/node.py";
+  test.options.lockstep = test.options.quiescent = false;
   test.options.node_arguments = {"none"};
   test = resolved(test);
   const Exploration passes = explore(test, {.deviations = 1, .processes = 2});
@@ -198,8 +200,10 @@ TEST_CASE("a script may only have the operations of its workload") {
 
 TEST_CASE("a node may crash for good, even when it is idle") {
   ExploredTest test = tiny("broadcast", "n0 broadcast 1; n1 broadcast 2", 2, {"crash-stop"});
+  test.options.crash_tolerance = CrashTolerance::survivors;
+  test = resolved(test);
   CHECK(!explore(test, {.deviations = 2}).failure);
-  test.options.crash_tolerance = glomers::CrashTolerance::durable;
+  test.options.crash_tolerance = CrashTolerance::durable;
   test = resolved(test);
   const Exploration found = explore(test, {.deviations = 1});
   CHECK(found.failure.value().why.starts_with("lost"));

@@ -24,7 +24,7 @@ using Numbers = std::vector<std::size_t>;
 TestOptions failing(const std::string& workload, const std::string& bug) {
   TestOptions options;
   options.workload = workload;
-  options.simulate = true;
+  options.simulate = options.lockstep = true;
   options.bin = EDDY_BROKEN_NODE;
   options.node_arguments = {"--bug", bug};
   options.node_count = 1;
@@ -149,6 +149,7 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
   if (!why_not_traced("/bin/sh").empty()) return;
   TestOptions options = failing("broadcast", "");
   options.bin = PROGRAMS "/node.py";
+  options.lockstep = false;
   options.node_arguments = {"sends-once"};
   options.node_count = 3;
   options.faults = {FaultKind::partition};
@@ -165,6 +166,7 @@ TEST_CASE("a race between requests to a service is shrunk to a few operations on
   if (!why_not_traced("/bin/sh").empty()) return;
   TestOptions options = failing("kafka", "");
   options.bin = PROGRAMS "/kafka_race.py";
+  options.lockstep = false;
   options.node_arguments = {};
   options.strict = true;
   options.node_count = 3;
@@ -181,6 +183,7 @@ TEST_CASE("a race in a long test is shrunk without repeating its beginning", "[.
   if (!why_not_traced("/bin/sh").empty()) return;
   TestOptions options = failing("kafka", "");
   options.bin = PROGRAMS "/kafka_race.py";
+  options.lockstep = false;
   options.node_arguments = {};
   options.seed = 1;
   options.node_count = 2;
@@ -204,6 +207,7 @@ TEST_CASE("a process draws the same random numbers for an operation if others ar
   if (!why_not_traced("/bin/sh").empty()) return;
   TestOptions options = failing("g-counter", "");
   options.bin = COMPATIBILITY_PROGRAMS "/uuid_ids.py";
+  options.lockstep = false;
   options.node_arguments = {};
   const auto last_uuid = [&](const Numbers& operations) {
     options.selected_operations = operations;

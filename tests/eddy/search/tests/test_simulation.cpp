@@ -19,7 +19,8 @@ namespace {
 TestOptions broken(const std::string& workload, const std::string& bug) {
   TestOptions options;
   options.workload = workload;
-  options.simulate = true;
+  options.lockstep = true;
+  options.quiescent = true;
   options.bin = EDDY_BROKEN_NODE;
   options.node_arguments = {"--bug", bug};
   options.node_count = 1;
