@@ -2,9 +2,11 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/check/findings.hpp"
 
 // A checker decides whether a history is correct for its workload:
@@ -40,11 +42,19 @@ struct NetworkInfo {
   Time latency{0};  ///< the mean latency of a message
 };
 
-/// The operations of a test with crashes, grouped for Checker::check_final_state.
-struct OperationsByPhase {
+/// The value that a read returned for a key.
+struct KeyedValue {
+  Json key;  ///< null for a counter
+  Json value;
+  const Op* read;
+};
+
+/// What the nodes returned at the end of a test, and the operations that led there.
+struct FinalState {
   std::vector<Operation> main_phase;  ///< successful operations, in order of completion
-  std::map<std::string, std::vector<const Op*>> final_ok_by_node;
-  std::vector<const Op*> final_failed;  ///< including those with an unknown outcome
+  std::map<std::string, std::vector<const Op*>> reads;       ///< by node: those that it answered
+  std::map<Json, std::map<std::string, KeyedValue>> values;  ///< by key and node: the last one read
+  std::optional<std::int64_t> last_crash_ns;
 };
 
 /// An element that an operation added to, or read from, the set, log or list of a key.
@@ -66,6 +76,8 @@ struct Checker {
   std::string restart_operation = {};
   /// Whether every complete history ends with reads that have Op::final.
   bool marks_final_reads = false;
+  /// Whether `key-does-not-exist` and `precondition-failed` describe a key's value.
+  bool errors_are_answers = false;
 
   /// The main check. Call it through eddy::check().
   std::function<CheckResult(const History&, const CheckOptions&)> check;
@@ -79,8 +91,11 @@ struct Checker {
   /// Returns the elements that a successful operation added or read. Crashes must not lose them.
   std::vector<KeyedElement> (*elements_of)(const Op&) = nullptr;
 
-  /// Reports data that was lost in crashes, for workloads without `elements_of`.
-  void (*check_final_state)(const OperationsByPhase&, CheckResult&) = nullptr;
+  /// Returns the values that a successful operation read. All nodes must end up with the same.
+  std::vector<KeyedValue> (*values_of)(const Op&) = nullptr;
+
+  /// Reports data that is missing at the end, for workloads without `elements_of`.
+  void (*find_lost_values)(const FinalState&, CheckResult&) = nullptr;
 
   /// Checks how soon acknowledged writes became visible. Requires that partitions were the only
   /// faults, because a history does not record which links other faults affected.
@@ -89,7 +104,12 @@ struct Checker {
   bool is_custom = false;  ///< true for a user's own workload
 
   /// Whether nodes must share and keep data. False for echo and unique-ids.
-  bool stores_data() const { return is_custom || elements_of || check_final_state; }
+  bool stores_data() const { return is_custom || elements_of || values_of || find_lost_values; }
+  /// Whether a final operation got an answer, and so needs no retry.
+  bool is_answer(const Op& op) const {
+    return op.type == OpType::ok || (errors_are_answers && op.was_answered()) ||
+           (is_custom && op.is_rejection());
+  }
 };
 
 /// Returns the names of the built-in workloads.
@@ -111,9 +131,10 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
 /// that later crashed has an unknown outcome.
 History history_of_survivors(History history);
 
-/// Checks that acknowledged data survived the crashes. Maelstrom's checkers cannot do this, because
-/// they do not compare the final reads of different nodes. Requires Op::phase.
-CheckResult check_crash_tolerance(const Checker& checker, const History& history);
+/// Checks that the nodes' last reads agree, and that they lack nothing that was acknowledged or
+/// read earlier. After a crash, only the data that `tolerance` protects must be there.
+CheckResult check_final_state(const Checker& checker, const History& history,
+                              std::optional<CrashTolerance> tolerance);
 
 /// Clojure's `compare`, which Maelstrom's checkers sort by. Returns a negative number, 0 or a
 /// positive number. Null comes first, numbers are ordered by value (1 equals 1.0), and lists by

@@ -158,10 +158,6 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
       result.add("final-read", Sentence("{}, but {}", who_read, explain_wrong_sum(sums, value)),
                  symptom);
     }
-    const Op& first = *final_reads.front();
-    if (read->value != first.value)
-      result.add_strict_only("final-reads-differ", Sentence("{}, and {} read {}.", who_read,
-                                                            client_of(first), first.value));
   }
   result.metrics = {{"error-count", errors.size()},
                     {"errors", errors},
@@ -211,40 +207,19 @@ CheckResult check_growing_counter(const History& history, const CheckOptions& op
   for (const Op& op : history)
     if (op.final && op.type == OpType::ok && op.process != nemesis_process &&
         op.value < least_final_sum)
-      result.add_strict_only(
+      result.add(
           "lost-add",
           Sentence(
               "{} read {} at the end, but {} had read {} at {}, and the adds that were invoked "
               "and acknowledged after that sum to {}.",
               client_of(op), op.value, client_of(*read), read->value, format_seconds(read->time_ns),
-              later_adds));
+              later_adds),
+          Symptom::other, Verdict::invalid, /*strict_only=*/!options.reads_survive_crashes);
   return result;
 }
 
-/// The final reads of a counter must be equal.
-void check_final_sums(const OperationsByPhase& history, CheckResult& result) {
-  for (const auto& [node, ops] : history.final_ok_by_node) {
-    const Op& read = *ops.back();
-    const Op& first = *history.final_ok_by_node.begin()->second.back();
-    if (read.value != first.value)
-      result.add("diverged", Sentence("{} read {} at the end, but {} read {}.", client_of(read),
-                                      read.value, client_of(first), first.value));
-  }
-}
-
-/// If the counter only grows, its final reads must also be at least as high as every earlier read.
-void check_final_growing_sums(const OperationsByPhase& history, CheckResult& result) {
-  check_final_sums(history, result);
-  const Op* highest = nullptr;
-  for (const auto& [invocation, completion] : history.main_phase)
-    if (completion.f == "read" && (!highest || completion.value > highest->value))
-      highest = &completion;
-  for (const auto& [node, ops] : history.final_ok_by_node)
-    if (const Op& read = *ops.back(); highest && read.value < highest->value)
-      result.add(finding_kind::lost,
-                 Sentence("{} read {} at the end, although {} had read {} at {}.", client_of(read),
-                          read.value, client_of(*highest), highest->value,
-                          format_seconds(highest->time_ns)));
+std::vector<KeyedValue> counter_value(const Op& read) {
+  return {KeyedValue{nullptr, read.value, &read}};
 }
 
 /// While all nodes are connected, no read may miss adds that were acknowledged 5 s before.
@@ -273,7 +248,7 @@ Checker g_counter_checker() {
           .operation_names = {"add"},
           .marks_final_reads = true,
           .check = check_growing_counter,
-          .check_final_state = check_final_growing_sums,
+          .values_of = counter_value,
           .check_propagation = check_sum_propagation};
 }
 
@@ -282,7 +257,7 @@ Checker pn_counter_checker() {
           .operation_names = {"add"},
           .marks_final_reads = true,
           .check = check_counter,
-          .check_final_state = check_final_sums};
+          .values_of = counter_value};
 }
 
 }  // namespace eddy

@@ -29,8 +29,8 @@ const Strings finding_order = {
     "invalid",
     // Why data may be missing, and then the missing data.
     finding_kind::silenced, "uncorrelated-reply", "refused-commit", "not-supported", "never-polled",
-    finding_kind::lost, "final-read", "lost-add", finding_kind::incomplete_final_read, "diverged",
-    "final-reads-differ", "own-add-missing", "stale-read", "convergence", "unseen", "unknown",
+    finding_kind::lost, "final-read", "lost-add", finding_kind::disagreement, "own-add-missing",
+    "stale-read", "unseen", "unknown",
     // Timeouts and errors.
     "unanswered", "no-final-read", "no-final-write", availability_check,
     // Faults that lose nothing, and then the lack of anything to check.

@@ -95,7 +95,7 @@ namespace finding_kind {
 inline constexpr char mismatched_reply[] = "mismatched-reply";
 inline constexpr char silenced[] = "silenced";
 inline constexpr char lost[] = "lost";
-inline constexpr char incomplete_final_read[] = "incomplete-final-read";
+inline constexpr char disagreement[] = "disagreement";
 }  // namespace finding_kind
 
 /// The findings and metrics of one check.

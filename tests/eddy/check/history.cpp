@@ -6,7 +6,7 @@
 namespace eddy {
 namespace {
 
-const Strings phase_names = {"main", "final", "convergence", "write"};
+const Strings phase_names = {"main", "final", "agreement", "write"};
 
 [[noreturn]] void reject(const std::string& name, const std::string& rule, const Json& value) {
   throw HistoryError(fmt::format("field `{}` must be {}, not {}", name, rule, short_json(value)));
@@ -154,8 +154,8 @@ std::vector<Operation> completed_operations(const History& history) {
   return completed;
 }
 
-History without_probes(History history) {
-  std::erase_if(history, [](const Op& op) { return op.phase > Phase::final; });
+History without_final_writes(History history) {
+  std::erase_if(history, [](const Op& op) { return op.phase == Phase::write; });
   return history;
 }
 

@@ -16,10 +16,10 @@ enum class OpType { invoke, ok, fail, info };
 
 const char* to_string(OpType type);
 
-/// The main phase has the load and the faults, and the final phase begins after the recovery from
-/// them. The others are probes, which the workloads' checkers do not see: reads that compare the
-/// nodes, and then a write to each. A history has only the probes that failed.
-enum class Phase { main, final, convergence, write };
+/// The main phase has the load and the faults, and Maelstrom's final phase follows the recovery
+/// from them. The others are eddy's probes: reads that compare the nodes, and then writes. A
+/// history has those writes only if they failed, and the workloads' checkers do not see them.
+enum class Phase { main, final, agreement, write };
 
 /// The process number of the nemesis. Clients count from 0.
 inline constexpr std::int64_t nemesis_process = -1;
@@ -62,6 +62,11 @@ struct Op {
   /// Whether the node served the request, even if it had to reject it.
   bool was_answered() const {
     return type == OpType::ok || is_missing_key() || has_error("precondition-failed");
+  }
+  /// Whether the node rejected a request that it understood.
+  bool is_rejection() const {
+    return type == OpType::fail && (was_answered() || has_error("abort") ||
+                                    has_error("key-already-exists") || has_error("txn-conflict"));
   }
   /// Whether the operation timed out because its reply matched no request. See error_text().
   bool had_uncorrelated_reply() const { return has_error(net_timeout) && !error_text().empty(); }
@@ -119,8 +124,8 @@ struct Operation {
 /// Returns the completed operations in order of completion. Throws like pair_ops().
 std::vector<Operation> completed_operations(const History& history);
 
-/// Returns the ops of the main and the final phase.
-History without_probes(History history);
+/// Returns the history without Phase::write.
+History without_final_writes(History history);
 
 /// Returns the op with this index, or null.
 const Op* find_op(const History& history, std::int64_t index);

@@ -7,13 +7,6 @@
 namespace eddy {
 namespace {
 
-/// Whether a node rejected a request that it understood.
-bool is_rejection(const Op& op) {
-  static const std::vector<Json> rejections = {"abort", "key-does-not-exist", "key-already-exists",
-                                               "precondition-failed", "txn-conflict"};
-  return op.type == OpType::fail && op.error.is_array() && contains(rejections, op.error_name());
-}
-
 void set_strict_only(CheckResult& result, bool strict_only) {
   for (auto& [kind, findings] : result.findings)
     for (Finding& finding : findings)
@@ -48,27 +41,31 @@ CheckResult check_some_succeed(const History& history, const StatsByOperation& s
   return result;
 }
 
-/// After the faults, each node must answer a final operation, and then accept a write.
+/// After the faults, each node must answer the final reads, and then accept writes. Probes are
+/// retried, so one that failed for good is its node's last operation.
 CheckResult check_recovery(const Checker& checker, const History& history) {
-  std::map<std::pair<std::string, bool>, std::vector<const Op*>> attempts;  // by node, and is_write
-  for (const auto& [invocation, op] : completed_operations(history))
-    if ((invocation.final || op.phase != Phase::main) && op.phase != Phase::convergence &&
-        !contains(checker.client_operations, op.f))
-      attempts[{op.node, op.phase == Phase::write}].push_back(&op);
+  std::map<std::string, const Op*> outcomes;  // by node
+  for (const auto& [invocation, op] : completed_operations(history)) {
+    const bool is_probe = op.phase > Phase::final;
+    const bool is_final = invocation.final || op.phase == Phase::final;
+    if (!is_probe && (!is_final || contains(checker.client_operations, op.f))) continue;
+    const Op*& outcome = outcomes[op.node];
+    if (is_probe || !outcome || checker.is_answer(op)) outcome = &op;
+  }
   CheckResult result;
-  if (attempts.empty() && checker.marks_final_reads && !history.empty())
+  if (outcomes.empty() && checker.marks_final_reads && !history.empty())
     result.add("no-final-read",
                "the history has no final read, so the final state was not checked.");
-  for (const auto& [group, ops] : attempts) {
-    const auto& [node, is_write] = group;
-    if (!is_write && std::ranges::any_of(ops, &Op::was_answered)) continue;
-    const Op& first = *ops.front();
-    const Sentence attempt("after the recovery, the `{}` by {} ended with {} ({} tried).", first.f,
-                           client_of(first), first.error, ops.size());
-    const char* what =
-        is_write ? " no longer accepts writes: " : "'s final state was not checked: ";
+  for (const auto& [node, op] : outcomes) {
+    if (checker.is_answer(*op)) continue;
+    const bool is_write = op->phase == Phase::write;
     result.add(is_write ? "no-final-write" : "no-final-read",
-               (node.empty() ? "a node" : node) + what + attempt, Symptom::no_answer);
+               Sentence("{}{}: after the recovery, the `{}` by {} {}ended with {}.",
+                        node.empty() ? "a node" : node,
+                        is_write ? " no longer accepts writes" : "'s final state was not checked",
+                        op->f, client_of(*op),
+                        op->phase > Phase::final ? "was retried, and still " : "", op->error),
+               Symptom::no_answer);
   }
   return result;
 }
@@ -134,17 +131,21 @@ StatsByOperation operation_stats(const Checker& checker, const History& history)
   StatsByOperation by_f;
   for (const auto& [op, partner] : pair_ops(history)) {
     if (op.process == nemesis_process || op.type == OpType::invoke) continue;
+    if (op.phase > Phase::final) {  // probes must not distort the figures
+      if (op.type == OpType::ok && by_f.contains(op.f)) by_f[op.f].is_served = true;
+      continue;
+    }
     OperationStats& stats = by_f[op.f];
     if (op.type == OpType::fail) ++stats.fail;
     if (op.type == OpType::info) ++stats.info;
-    if (counts_rejections && is_rejection(op)) ++stats.rejected;
+    if (counts_rejections && op.is_rejection()) ++stats.rejected;
     if (op.type != OpType::ok) continue;
     ++stats.ok;
     stats.latencies_ms.push_back(glomers::to_ms(Time(op.time_ns - partner->time_ns)));
   }
   for (auto& [f, stats] : by_f) {
     std::ranges::sort(stats.latencies_ms);
-    stats.is_served = stats.ok > 0 || stats.rejected > 0 || f == checker.restart_operation;
+    stats.is_served |= stats.ok > 0 || stats.rejected > 0 || f == checker.restart_operation;
   }
   return by_f;
 }
@@ -167,15 +168,16 @@ HistoryResult check_history(const Checker& checker, const History& whole_history
   using enum CrashTolerance;
   const TrialFacts facts = trial.value_or(TrialFacts());
   std::optional<History> shortened, of_survivors;  // copying a history is slow
-  const bool has_probes = !whole_history.empty() && whole_history.back().phase > Phase::final;
+  const bool has_final_writes =
+      !whole_history.empty() && whole_history.back().phase == Phase::write;
   const History& history =
-      has_probes ? shortened.emplace(without_probes(whole_history)) : whole_history;
+      has_final_writes ? shortened.emplace(without_final_writes(whole_history)) : whole_history;
   // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
   const History& guaranteed = facts.tolerance == survivors && checker.stores_data()
                                   ? of_survivors.emplace(history_of_survivors(history))
                                   : history;
 
-  options.allows_empty_logs = strict && trial;
+  options.allows_empty_logs = trial && (strict || facts.tolerance);
   options.reads_survive_crashes = facts.tolerance > none;
   HistoryResult results = {.workload = check(checker, guaranteed, options),
                            .other_checks = facts.checks,
@@ -184,13 +186,10 @@ HistoryResult check_history(const Checker& checker, const History& whole_history
   ChecksByName& checks = results.other_checks;
   set_strict_only(checks[stats_check] = check_some_succeed(history, results.stats), !trial);
   set_strict_only(checks["malformed-replies"] = check_reply_format(history), !trial);
-  if (!may_have_stopped(history, facts.tolerance))
-    set_strict_only(checks["recovery"] = check_recovery(checker, whole_history),
-                    facts.tolerance <= none);
-  if (facts.tolerance > none) {
-    workload.findings.erase(finding_kind::incomplete_final_read);  // reported as lost instead
-    if (workload.count(finding_kind::lost) == 0)
-      checks["crash-tolerance"] = check_crash_tolerance(checker, guaranteed);
+  if (!may_have_stopped(history, facts.tolerance)) {
+    set_strict_only(checks["recovery"] = check_recovery(checker, whole_history), !facts.tolerance);
+    if ((strict || facts.tolerance) && workload.count(finding_kind::lost) == 0)
+      checks["final-state"] = check_final_state(checker, history, facts.tolerance);
   }
   if (workload.verdict() == Verdict::valid && results.stats.empty())
     workload.add_strict_only("no-operations",

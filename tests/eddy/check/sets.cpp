@@ -41,10 +41,14 @@ class ElementScanner {
 
   /// Returns the elements that were added, in ascending order.
   std::vector<Element> scan(const History& history) {
+    std::set<std::string> finished_nodes;
     for (const auto& [op, partner] : pair_ops(history)) {
       if (op.process == nemesis_process) continue;
       if (op.f == add_) on_add(op, partner);
-      if (op.f == "read" && op.type == OpType::ok) on_read(*partner, op);
+      if (op.f != "read" || op.type != OpType::ok) continue;
+      // Reading a node again must not give it more time than Maelstrom does.
+      const bool is_first = op.phase != Phase::main && finished_nodes.insert(op.node).second;
+      if (op.phase != Phase::agreement || is_first) on_read(*partner, op);
     }
     std::erase_if(elements_, [](const Element& element) { return !element.added; });
     std::ranges::stable_sort(elements_, std::less<>(), &Element::value);
@@ -178,12 +182,6 @@ CheckResult check_set_full(const std::string& add, const History& history, const
       never_read.push_back(element);
     }
   }
-  // An element is stable even if a final read misses it, unless that read began last.
-  const auto is_final = [](const Op* op) { return op && (op->final || op->phase == Phase::final); };
-  for (const Element& element : stable)
-    if (lost.empty() && is_final(element.last_absent) && !is_final(element.known))
-      result.add_strict_only(finding_kind::incomplete_final_read, explain_absence(element),
-                             Symptom::missing_value);
 
   result.metrics = {{"attempt-count", stable.size() + lost.size() + never_read.size()},
                     {"stable-count", stable.size()},

@@ -65,7 +65,7 @@ int check_command(Arguments args) {
       results = saved->ending;  // the history is incomplete
     } else {
       const History history = read_file_or_input(file);
-      require_workload(spec.checker, without_probes(history));
+      require_workload(spec.checker, without_final_writes(history));
       results = {check_history(spec.checker, history, {test.consistency_models}, test.strict,
                                saved ? std::optional(saved->facts) : std::nullopt)};
     }

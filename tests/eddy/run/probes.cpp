@@ -1,33 +1,21 @@
 #include "tests/eddy/run/probes.hpp"
 
-#include <map>
 #include <set>
 
 namespace eddy {
 namespace {
 
-/// Returns what a read found, by key. Its value is a transaction, or an object with the keys.
-std::map<Json, Json> values_by_key(const Op& read) {
-  std::map<Json, Json> values;
-  for (const auto& [name, item] : read.value.items()) {
-    const Json& value = read.value.is_array() ? item[2] : item;
-    if (!value.empty()) values[read.value.is_array() ? item[1] : Json(name)] = value;
-  }
-  return values;
-}
+/// How long an operation is retried, and the longest pause between two attempts.
+constexpr Time max_retry_time = 15s;
+constexpr Time max_retry_pause = 1s;
 
-/// Describes the first key on which the reads differ. The text is empty if there is none.
-Sentence describe_difference(const Op& a, const Op& b) {
-  const std::map<Json, Json> of_b = values_by_key(b);
-  for (const auto& [key, value] : values_by_key(a)) {
-    const auto other = of_b.find(key);
-    if (other != of_b.end() && other->second == value) continue;
-    return Sentence("`{}` still returned {} for key {} on {}, but {} on {}", a.f, value,
-                    mention_key(key), mention(a, a.node),
-                    other == of_b.end() ? "nothing" : short_json(other->second),
-                    mention(b, b.node));
-  }
-  return {};
+/// Identifies the differences between nodes, whichever reads showed them.
+Json differences_in(const CheckResult& result) {
+  Json differences;
+  for (const auto& [kind, findings] : result.findings)
+    for (const Finding& each : findings)
+      differences.push_back({each.count, each.sentence.key, each.sentence.value});
+  return differences;
 }
 
 /// A node may be stuck on only some keys. Returns the last few that were used, preferring those of
@@ -46,72 +34,94 @@ std::set<Json> suspect_keys(const Checker& checker, const History& history) {
 
 }  // namespace
 
-CheckResult Prober::compare_nodes() {
-  context_.trial.phase = Phase::convergence;
-  history_.resize(size_without_probes_);
-  for (const ClientRequest& request : context_.workload.convergence_requests(history_)) {
-    std::optional<Op> first;
-    for (std::size_t node = 0; node < ports_.size(); ++node) {
-      if (context_.cluster.is_crash_stopped(ports_[node]->node())) continue;
-      const Op read = perform(node, [&] { return request; });
-      if (!first) first = read;
-      Sentence found("`{}` on {} still ended with {}", read.f, mention(read, read.node),
-                     read.error);
-      if (read.type == OpType::ok) found = describe_difference(*first, read);
-      if (found.text.empty()) found = describe_difference(read, *first);
-      if (found.text.empty()) continue;
-      CheckResult result;
-      result.add("convergence", found + ", 120 s after the last operation.");
-      return result;
-    }
-    history_.resize(size_without_probes_);
+bool Prober::read_until_settled() {
+  constexpr std::size_t max_rounds = 20;
+  context_.trial.phase = Phase::agreement;
+  const Workload& workload = context_.workload;
+  const auto read_back = [&] { return workload.read_back(history_); };
+  if (!has_final_reads() && !probe_survivors(read_back)) return false;
+  // A write that timed out may take effect between any two reads, so a new difference proves
+  // nothing.
+  std::vector<Json> earlier;
+  for (Time pause{0}; earlier.size() < max_rounds;) {
+    const Json found =
+        differences_in(check_final_state(checker_, history_, context_.test.tolerance));
+    const bool is_old = contains(earlier, found);
+    if (found.empty() || (is_old && pause == workload.max_lag)) break;
+    earlier.push_back(found);
+    pause = is_old ? workload.max_lag : recovery_time;
+    context_.run_for(pause);
+    if (!probe_survivors(read_back)) return false;
   }
-  return {};
+  return true;
 }
 
 void Prober::write_to_each_node() {
   context_.trial.phase = Phase::write;
   const std::size_t size = history_.size();
-  for (const Json& key : suspect_keys(context_.test.spec->checker, history_))
-    for (std::size_t node = 0; node < ports_.size(); ++node) {
-      if (context_.cluster.is_crash_stopped(ports_[node]->node())) continue;
-      const auto write = [&] {
-        return ClientRequest{context_.workload.write_request(key, ++last_value_),
-                             {.allows_any_reply = true}};
-      };
-      if (perform(node, write).type != OpType::ok) return;
-      history_.resize(size);
-    }
+  const std::set<Json> keys = suspect_keys(checker_, history_);
+  std::int64_t value = 1'000'000;  // higher than the values of the main phase
+  const auto write_keys = [&] {
+    std::vector<Invocation> writes;
+    for (const Json& key : keys) writes.push_back(context_.workload.write(key, ++value));
+    return probe_with(writes);
+  };
+  if (probe_survivors(write_keys)) history_.resize(size);
 }
 
-/// Sends requests until one succeeds or the time for retries is over. Returns the last completion.
-Op Prober::perform(std::size_t node, const std::function<ClientRequest()>& next_request) {
-  EventLoop& loop = context_.loop;
-  NetworkPort& port = *ports_[node];
-  // No worker reaches these process numbers.
-  const std::int64_t process =
-      1'000'000 * std::int64_t{context_.test.worker_count} + static_cast<std::int64_t>(node);
-  for (const Time deadline = loop.now() + max_retry_time;;) {
-    const ClientRequest request = next_request();
-    Op op = {.process = process,
-             .f = std::string(type_of(request.body)),
-             .value = request.body,
-             .client = port.client(),
-             .node = port.node()};
-    op.value.erase("type");
-    context_.record(op);
-    send_request(port, {op.f, op.value}, request, [&](const Completion& completion) {
-      op.type = completion.type;
-      op.value = completion.value;
-      op.error = completion.error;
-      loop.stop();
-    });
-    loop.run();
-    op = context_.record(op);
-    if (op.type == OpType::ok || loop.now() >= deadline) return op;
-    loop.after(random_.between(Time(0), max_retry_pause), [&] { loop.stop(); });
-    loop.run();
+/// Whether Maelstrom's final phase has already read all the data of every survivor.
+bool Prober::has_final_reads() const {
+  std::set<std::string> nodes;
+  for (const Op& op : history_) {
+    if (op.phase != Phase::final || op.type == OpType::invoke) continue;
+    if (!checker_.is_answer(op)) return false;
+    nodes.insert(op.node);
   }
+  return !context_.workload.final_time_limit && nodes.size() == context_.cluster.survivors().size();
+}
+
+/// Returns whether all operations were answered.
+bool Prober::probe_survivors(const std::function<Probe()>& make_probe) {
+  std::vector<Session> sessions;
+  for (std::size_t i = 0; i < ports_.size(); ++i)
+    if (Probe probe = make_probe(); probe && !context_.cluster.is_crash_stopped(ports_[i]->node()))
+      sessions.push_back({*ports_[i], context_.workload.client, std::move(probe),
+                          new_process(static_cast<std::int64_t>(i))});
+  running_ = sessions.size();
+  for (Session& session : sessions) loop_.after(Time(0), [&] { advance(session, {}); });
+  if (running_ > 0) loop_.run();
+  return !has_failed_;
+}
+
+void Prober::advance(Session& session, const Op& previous) {
+  if (std::optional<Invocation> next = session.probe(previous)) {
+    next->final = true;
+    attempt(session, *next, loop_.now() + max_retry_time);
+  } else if (--running_ == 0) {
+    loop_.stop();
+  }
+}
+
+void Prober::attempt(Session& session, const Invocation& invocation, Time deadline) {
+  const Op invoked = context_.record_invocation(invocation, session.process, session.port);
+  session.client(invocation, session.port, [=, this, &session](Completion completion) {
+    const Op op = context_.record_completion(invoked, std::move(completion), session.port);
+    if (op.type == OpType::info) session.process = new_process(session.process);
+    if (checker_.is_answer(op)) {
+      advance(session, op);
+    } else if (loop_.now() < deadline) {
+      loop_.after(random_.between(Time(0), max_retry_pause),
+                  [=, this, &session] { attempt(session, invocation, deadline); });
+    } else {
+      has_failed_ = true;
+      if (--running_ == 0) loop_.stop();
+    }
+  });
+}
+
+/// Returns an unused process, which the report shows in the lane of this worker or process.
+std::int64_t Prober::new_process(std::int64_t worker) {
+  return generation_++ * context_.test.worker_count + worker % context_.test.worker_count;
 }
 
 }  // namespace eddy

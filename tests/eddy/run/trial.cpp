@@ -73,7 +73,6 @@ ChecksByName check_nodes_and_messages(const Trial& trial) {
     const std::string text = "sent a message with a spoofed `src`: " + abbreviate(dump_json(first));
     spoofed_senders.add_strict_only("spoofed-senders", about_node(node, text));
   }
-  if (trial.convergence) checks["convergence"] = *trial.convergence;
   if (!trial.quiescent.value_or(true))
     checks["quiescence"].add(
         "quiescence",
@@ -87,8 +86,9 @@ ChecksByName check_nodes_and_messages(const Trial& trial) {
       (options.faults == FaultKinds{FaultKind::partition} && !options.targeted);
   const auto& check_propagation = trial.test.spec->checker.check_propagation;
   if (options.strict && has_deadlines && check_propagation)
-    checks["propagation"] = check_propagation(
-        without_probes(trial.history), {trial.test.nodes, glomers::from_ms(options.latency_ms)});
+    checks["propagation"] =
+        check_propagation(without_final_writes(trial.history),
+                          {trial.test.nodes, glomers::from_ms(options.latency_ms)});
   return checks;
 }
 

@@ -13,9 +13,6 @@
 
 namespace eddy {
 
-/// The time between the end of the last fault and the final operations.
-inline constexpr Time recovery_time = 10s;
-
 /// How a trial ended: with the results of its checks, or with an error.
 struct TrialResult : HistoryResult {
   enum class Status { passed, inconclusive, failed };
@@ -49,9 +46,6 @@ struct Trial {
   /// Whether nodes and services stopped sending in the end, apart from probes for crashed nodes.
   /// Set only in virtual time, and only with --quiescent.
   std::optional<bool> quiescent;
-  /// Whether all nodes had the same state in the end. Set only in virtual time, for kafka and
-  /// transactions.
-  std::optional<CheckResult> convergence;
   Phase phase = Phase::main;  ///< the last one that began
 
   bool nodes_started = false;   ///< all nodes have replied to `init`

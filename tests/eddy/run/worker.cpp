@@ -14,6 +14,33 @@ const Op& TrialContext::record(Op op) const {
   return trial.history.emplace_back(std::move(op));
 }
 
+const Op& TrialContext::record_invocation(const Invocation& invocation, std::int64_t process,
+                                          const NetworkPort& port) const {
+  return record({.process = process,
+                 .f = invocation.f,
+                 .value = invocation.value,
+                 .final = invocation.final,
+                 .extra = invocation.extra,
+                 .client = port.client(),
+                 .node = port.node()});
+}
+
+const Op& TrialContext::record_completion(Op op, Completion completion,
+                                          const NetworkPort& port) const {
+  op.type = completion.type;
+  op.value = std::move(completion.value);
+  op.error = std::move(completion.error);
+  if (op.error == net_timeout && !port.uncorrelated_reply().empty())
+    op.error = {op.error, port.uncorrelated_reply()};
+  if (!completion.extra.is_null()) op.extra = std::move(completion.extra);
+  return record(std::move(op));
+}
+
+void TrialContext::run_for(Time duration) const {
+  loop.after(duration, [this] { loop.stop(); });
+  loop.run();
+}
+
 void TrialContext::record_fault(const std::string& f, const Json& value) const {
   record({.type = OpType::info, .process = nemesis_process, .f = f, .value = value});
 }
@@ -54,14 +81,8 @@ void Worker::perform(const Invocation& invocation, std::function<void()> done) {
   if (context_.cluster.is_crash_stopped(node_)) fail_over();
   // As in Jepsen, a client whose operation timed out stays until its worker begins the next one.
   if (needs_client_) open_client();
-  invocation_ = Op{.process = process_,
-                   .f = invocation.f,
-                   .value = invocation.value,
-                   .final = invocation.final,
-                   .extra = invocation.extra,
-                   .client = port_->client(),
-                   .node = node_};
-  context_.workload.observe(context_.record(*invocation_));
+  invocation_ = context_.record_invocation(invocation, process_, *port_);
+  context_.workload.observe(*invocation_);
   client_(invocation, *port_, [this, done = std::move(done)](Completion completion) {
     // Defer this, because complete() may destroy the client that is calling.
     context_.loop.after(Time(0), [this, done, ended = std::move(completion)]() mutable {
@@ -72,15 +93,10 @@ void Worker::perform(const Invocation& invocation, std::function<void()> done) {
 }
 
 void Worker::complete(Completion completion) {
-  Op op = *std::exchange(invocation_, std::nullopt);
-  op.type = completion.type;
-  op.value = std::move(completion.value);
-  op.error = std::move(completion.error);
-  if (op.error == net_timeout && !port_->uncorrelated_reply().empty())
-    op.error = {op.error, port_->uncorrelated_reply()};
-  if (!completion.extra.is_null()) op.extra = std::move(completion.extra);
-  context_.workload.observe(context_.record(std::move(op)));
-  if (completion.type == OpType::info) {
+  const Op& op = context_.record_completion(*std::exchange(invocation_, std::nullopt),
+                                            std::move(completion), *port_);
+  context_.workload.observe(op);
+  if (op.type == OpType::info) {
     process_ += context_.test.worker_count;
     needs_client_ = !context_.workload.reusable_clients;
   }

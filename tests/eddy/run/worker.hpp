@@ -28,7 +28,13 @@ struct TrialContext {
 
   /// Adds the op to the history with its index and time. The result is valid until the next call.
   const Op& record(Op op) const;
+  const Op& record_invocation(const Invocation& invocation, std::int64_t process,
+                              const NetworkPort& port) const;
+  const Op& record_completion(Op op, Completion completion, const NetworkPort& port) const;
   void record_fault(const std::string& f, const Json& value) const;
+
+  /// Runs the event loop, which must not be running already.
+  void run_for(Time duration) const;
 
   /// Connects a new client to the node. As in Maelstrom, its name is `c` and this number. c0 sends
   /// `init`. Then come each worker's first client, each node's setup client, and all later ones.

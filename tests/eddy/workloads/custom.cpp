@@ -209,7 +209,10 @@ Workload make_custom(const std::string& file, const WorkloadOptions& options) {
   return {.next = next,
           .client = custom_client,
           .setup = last->setup,
-          .next_final = each_worker(last->final_operations)};
+          .next_final = each_worker(last->final_operations),
+          .read_back = [requests = last](const History&) {
+            return probe_with(requests->final_operations);
+          }};
 }
 
 /// Each line that the program prints is an anomaly: "wrong-sum: #17 read 3 instead of 5".

@@ -38,22 +38,8 @@ Offsets highest_offsets(const Json& messages_by_key) {
   return highest;
 }
 
-Invocation send_invocation(const std::string& key, const Json& message) {
-  return {"send", Json::array({Json::array({"send", key, message})})};
-}
-
-Json send_body(const Json& key, const Json& message) {
-  return {{"type", "send"}, {"key", key_name(key)}, {"msg", message}};
-}
-
-ClientRequest poll_request(const Offsets& offsets) {
-  return {{{"type", "poll"}, {"offsets", offsets}}, {"msgs", records_by_key}};
-}
-
-ClientRequest list_request(const Json& keys) {
-  return {{{"type", "list_committed_offsets"}, {"keys", keys}},
-          {"offsets", offsets_by_key},
-          OnError::always_fail};
+Invocation send_invocation(const Json& key, std::int64_t message) {
+  return {"send", Json::array({Json::array({"send", key_name(key), message})})};
 }
 
 Invocation poll_invocation() {
@@ -83,7 +69,8 @@ class KafkaClient {
   void send(const Invocation& invocation, ClientPort& port, OnDone done) {
     const Json& key = invocation.value.at(0).at(1);
     const Json& message = invocation.value.at(0).at(2);
-    ClientRequest request = {send_body(key, message), {"offset", json_type::integer}};
+    ClientRequest request = {{{"type", "send"}, {"key", key_name(key)}, {"msg", message}},
+                             {"offset", json_type::integer}};
     send_request(port, invocation, std::move(request), done, [=](const Json& reply) {
       const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
       done({OpType::ok, Json::array({sent})});
@@ -101,13 +88,15 @@ class KafkaClient {
         update_max(next_offsets_, key, is_last ? offset : offset + 1);
         if (!messages[key].empty()) commits[key] = offset;
       }
-      if (commits.empty()) return done(polled);
+      if (commits.empty() || invocation.final) return done(polled);  // a probe only reads
       polled.extra["commits"] = commits;
       const auto fail = [done](Completion failed) { done(blame_commit(std::move(failed))); };
       send_request(port, invocation, {.body = {{"type", "commit_offsets"}, {"offsets", commits}}},
                    fail, [done, polled](const Json&) { done(polled); });
     };
-    send_request(port, invocation, poll_request(next_offsets_), done, on_reply);
+    const ClientRequest request = {{{"type", "poll"}, {"offsets", next_offsets_}},
+                                   {"msgs", records_by_key}};
+    send_request(port, invocation, request, done, on_reply);
   }
 
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
@@ -123,10 +112,12 @@ class KafkaClient {
       next_offsets_.clear();
       return finish(nullptr);
     }
-    send_request(port, invocation, list_request(invocation.value), done,
-                 [finish](const Json& reply) {
-                   finish({{"committed", reply["offsets"]}});
-                 });
+    const ClientRequest request = {{{"type", "list_committed_offsets"}, {"keys", invocation.value}},
+                                   {"offsets", offsets_by_key},
+                                   OnError::always_fail};
+    send_request(port, invocation, request, done, [finish](const Json& reply) {
+      finish({{"committed", reply["offsets"]}});
+    });
   }
 
   Offsets next_offsets_;  ///< where the next poll begins, for each assigned key
@@ -147,7 +138,6 @@ class KafkaGenerator {
  public:
   explicit KafkaGenerator(const WorkloadOptions& options)
       : worker_count_(options.worker_count),
-        retries_(options.retries_final_reads),
         p_assign_(options.strict ? 1.0 / 6 : 1.0 / 64),
         pool_(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key) {}
 
@@ -163,9 +153,6 @@ class KafkaGenerator {
 
   void observe(const Op& op) {
     const auto consumer = consumers_.find(static_cast<int>(op.process % worker_count_));
-    // After an unknown outcome a new client takes over, which has no keys assigned.
-    if (retries_ && op.type == OpType::info && consumer != consumers_.end())
-      consumer->second.is_assigned = false;
     if (op.type != OpType::ok) return;
     if (op.f == "send") {
       const Json& send = op.value[0];  // ["send", key, [offset, message]]
@@ -187,7 +174,7 @@ class KafkaGenerator {
     if (consumer.unread.empty()) return std::nullopt;
     const int step = consumer.steps++;
     if (step == 0) return FinalStep{{"crash"}};
-    if (!std::exchange(consumer.is_assigned, true))
+    if (step == 1)
       return FinalStep{{.f = "assign",
                         .value = keys_of(consumer.unread),
                         .extra = {{"seek-to-beginning", true}}}};
@@ -199,7 +186,6 @@ class KafkaGenerator {
   struct Consumer {
     Offsets unread;  ///< the offsets that it has not reached yet
     int steps = 0;
-    bool is_assigned = false;
   };
 
   /// One assign in three also takes all keys with messages that no poll has returned yet.
@@ -212,7 +198,6 @@ class KafkaGenerator {
   }
 
   int worker_count_;
-  bool retries_;
   /// A client polls and commits only its assigned keys, and Maelstrom rarely assigns any, so most
   /// polls of a short test would be empty.
   double p_assign_;
@@ -223,13 +208,58 @@ class KafkaGenerator {
   std::map<int, Consumer> consumers_;  ///< by worker
 };
 
-/// A poll of every log from its beginning, and the committed offsets.
-std::vector<ClientRequest> read_all_logs(const History& history) {
-  Offsets offsets;
-  for (const Op& op : history)
-    if (op.f == "send") offsets[op.value.at(0).at(1)] = 0;
-  return {poll_request(offsets), list_request(keys_of(offsets))};
-}
+/// Lists the committed offsets of a few logs at a time, and polls those logs to their ends.
+class LogReader {
+ public:
+  explicit LogReader(const History& history) {
+    for (const Op& op : history) {
+      const bool is_ok = op.type == OpType::ok;
+      if (op.f == "send") {
+        update_max(unassigned_, op.value[0][1], is_ok ? op.value[0][2][0].get<std::int64_t>() : -1);
+        if (op.type == OpType::invoke) ++sends_[op.value[0][1]];
+      } else if (op.f == "poll" && is_ok) {
+        for (const auto& [key, offset] : highest_offsets(op.value[0][1]))
+          update_max(unassigned_, key, offset);
+      }
+    }
+  }
+
+  std::optional<Invocation> operator()(const Op& previous) {
+    constexpr std::size_t keys_per_poll = 3;
+    if (previous.f == "assign" || (previous.f == "poll" && has_more(previous.value[0][1])))
+      return poll_invocation();
+    if (unassigned_.empty()) return std::nullopt;
+    unread_.clear();
+    empty_polls_ = 0;
+    while (unread_.size() < keys_per_poll && !unassigned_.empty())
+      unread_.insert(unassigned_.extract(unassigned_.begin()));
+    polls_left_ = 0;
+    for (const auto& [key, offset] : unread_) polls_left_ += sends_[key];
+    const Invocation assign = {"assign", keys_of(unread_)};
+    std::erase_if(unread_, [](const auto& log) { return log.second < 0; });
+    return assign;
+  }
+
+ private:
+  /// A poll may return any prefix, even an empty one, so one empty poll marks the end only if no
+  /// later message is known.
+  bool has_more(const Json& polled) {
+    constexpr int max_empty_polls = 20;
+    bool is_empty = true;
+    for (const auto& [key, offset] : highest_offsets(polled)) {
+      remove_reached(unread_, key, offset);
+      is_empty &= offset < 0;
+    }
+    empty_polls_ = is_empty ? empty_polls_ + 1 : 0;
+    return is_empty ? !unread_.empty() && empty_polls_ < max_empty_polls : polls_left_-- > 0;
+  }
+
+  Offsets unassigned_;  ///< the highest known offset of each log that is still to be read, or -1
+  Offsets unread_;      ///< the same for the assigned logs, until a poll reaches it
+  std::map<std::string, int> sends_;  ///< by key
+  int polls_left_ = 0;   ///< that may return messages; a faulty node might never run out of them
+  int empty_polls_ = 0;  ///< in a row
+};
 
 Workload make_kafka(const WorkloadOptions& options) {
   const auto generator = std::make_shared<KafkaGenerator>(options);
@@ -239,8 +269,9 @@ Workload make_kafka(const WorkloadOptions& options) {
           .observe = std::bind_front(&KafkaGenerator::observe, generator),
           .next_final = std::bind_front(&KafkaGenerator::next_final, generator),
           .final_time_limit = 10s,
-          .convergence_requests = read_all_logs,
-          .write_request = send_body};
+          .read_back = [](const History& history) { return LogReader(history); },
+          .max_lag = unspecified_lag,
+          .write = send_invocation};
 }
 
 /// A client can poll only after an assign.

@@ -14,10 +14,6 @@ Invocation kv_operation(const char* f, const Json& key, const Json& value = null
   return {f, Json::array({key, value})};
 }
 
-Json kv_write_request(const Json& key, const Json& value) {
-  return {{"type", "write"}, {"key", key}, {"value", value}};
-}
-
 void lin_kv_client(const Invocation& invocation, ClientPort& port, OnDone done) {
   const Json& key = invocation.value.at(0);
   const Json& value = invocation.value.at(1);
@@ -27,7 +23,7 @@ void lin_kv_client(const Invocation& invocation, ClientPort& port, OnDone done) 
       done({OpType::ok, Json::array({key, reply["value"]})});
     });
   }
-  Json body = kv_write_request(key, value);
+  Json body = {{"type", "write"}, {"key", key}, {"value", value}};
   if (invocation.f == "cas")
     body = {{"type", "cas"}, {"key", key}, {"from", value.at(0)}, {"to", value.at(1)}};
   send_request(port, invocation, {.body = std::move(body)}, done);
@@ -89,8 +85,7 @@ class LinKvGenerator {
 /// value seen. A replica that misses one link of this chain stays wrong until a client reads it.
 class StrictKvGenerator {
  public:
-  explicit StrictKvGenerator(const WorkloadOptions& options)
-      : node_count_(static_cast<int>(options.nodes.size())) {
+  explicit StrictKvGenerator(const WorkloadOptions& options) {
     while (next_key_ < std::max(2, options.worker_count / 20)) active_.push_back(next_key_++);
   }
 
@@ -118,17 +113,7 @@ class StrictKvGenerator {
     if (op.f == "write") key.uncertain_writes += change;
     if (op.f == "cas") key.uncertain_cas += change;
     if (op.type != OpType::ok) return;
-    succeeded_.insert(op.f);
     key.value = op.f == "cas" ? op.value[1][1] : op.value[1];
-  }
-
-  /// One client of each node reads every key. If some type of operation has never succeeded, the
-  /// client also runs each type on a new key.
-  std::optional<FinalStep> next_final(int worker, Random& random) {
-    if (worker >= node_count_) return std::nullopt;
-    FinalGenerator& next = finals_[worker];
-    if (!next) next = each_worker(final_operations());
-    return next(worker, random);
   }
 
  private:
@@ -143,36 +128,28 @@ class StrictKvGenerator {
     bool can_change() const { return uncertain_cas < 100 && (!value.is_null() || can_write()); }
   };
 
-  std::vector<Invocation> final_operations() {
-    std::vector<Invocation> operations;
-    for (const auto& [name, key] : keys_) operations.push_back(kv_operation("read", name));
-    if (succeeded_.size() < 3) {
-      const std::int64_t key = next_key_++, first = next_value_++;
-      operations.push_back(kv_operation("write", key, first));
-      operations.push_back(kv_operation("cas", key, Json::array({first, next_value_++})));
-      operations.push_back(kv_operation("read", key));
-    }
-    for (Invocation& operation : operations) operation.final = true;
-    return operations;
-  }
-
-  int node_count_;
   std::vector<std::int64_t> active_;  ///< the keys that are being changed
   std::int64_t next_key_ = 0;
   std::int64_t next_value_ = 0;
   std::map<Json, Key> keys_;
-  std::set<std::string> succeeded_;       ///< the types of operations that have succeeded
-  std::map<int, FinalGenerator> finals_;  ///< by worker
 };
 
-std::vector<Invocation> reads_of_written_keys(const History& history) {
+/// Reads every key that a client tried to write. If faults kept some type of operation from ever
+/// succeeding, also runs each type on the key `unused`.
+Probe read_registers(const History& history, std::int64_t unused) {
   std::set<Json> keys;
-  for (const Op& op : history)
-    if (op.type == OpType::ok && op.f == "write") keys.insert(op.value.at(0));
-  std::vector<Invocation> reads;
-  for (const Json& key : keys)
-    reads.push_back({.f = "read", .value = Json::array({key, nullptr}), .final = true});
-  return reads;
+  std::set<std::string> succeeded;
+  for (const Op& op : history) {
+    if (op.f == "write") keys.insert(op.value.at(0));
+    if (op.type == OpType::ok) succeeded.insert(op.f);
+  }
+  std::vector<Invocation> operations;
+  if (succeeded.size() < 3) {
+    operations = {kv_operation("write", unused, 0), kv_operation("cas", unused, {0, 1})};
+    keys.insert(unused);
+  }
+  for (const Json& key : keys) operations.push_back(kv_operation("read", key));
+  return probe_with(operations);
 }
 
 template <class Generator>
@@ -182,16 +159,17 @@ Workload lin_kv_with(const std::shared_ptr<Generator>& generator, const Workload
           .reusable_clients = true,
           .reply_timeout = std::max<Time>(1s, 10 * options.latency),
           .observe = std::bind_front(&Generator::observe, generator),
-          .final_reads = reads_of_written_keys,
-          .write_request = kv_write_request};
+          .read_back =
+              [unused = 1000](const History& history) mutable {
+                return read_registers(history, unused++);
+              },
+          .write = [](const Json& key,
+                      std::int64_t value) { return kv_operation("write", key, value); }};
 }
 
 Workload make_lin_kv(const WorkloadOptions& options) {
   if (!options.strict) return lin_kv_with(std::make_shared<LinKvGenerator>(options), options);
-  const auto generator = std::make_shared<StrictKvGenerator>(options);
-  Workload workload = lin_kv_with(generator, options);
-  workload.next_final = std::bind_front(&StrictKvGenerator::next_final, generator);
-  return workload;
+  return lin_kv_with(std::make_shared<StrictKvGenerator>(options), options);
 }
 
 /// In the regular schedule, each cas succeeds.

@@ -13,13 +13,12 @@
 namespace eddy {
 namespace {
 
-/// The final operations of workloads that store nothing: after faults, they show whether each node
+/// Workload::read_back for workloads that store nothing: after faults, it shows whether each node
 /// serves requests again.
 auto probe_after_faults(Invocation probe) {
-  probe.final = true;
   return [probe](const History& history) {
     const auto is_fault = [](const Op& op) { return op.process == nemesis_process; };
-    return std::vector<Invocation>(std::ranges::any_of(history, is_fault) ? 1 : 0, probe);
+    return std::ranges::any_of(history, is_fault) ? probe_with({probe}) : nullptr;
   };
 }
 
@@ -34,7 +33,7 @@ Workload make_echo(const WorkloadOptions&) {
     send_request(port, invocation, {std::move(body), {"echo"}}, done, on_reply);
   };
   const auto probe = probe_after_faults({"echo", "Are you still there?"});
-  return {.next = next, .client = client, .final_reads = probe};
+  return {.next = next, .client = client, .read_back = probe};
 }
 
 Workload make_unique_ids(const WorkloadOptions&) {
@@ -43,7 +42,7 @@ Workload make_unique_ids(const WorkloadOptions&) {
     send_request(port, invocation, {{{"type", "generate"}}, {"id"}}, done);
   };
   const auto probe = probe_after_faults({"generate"});
-  return {.next = next, .client = client, .reusable_clients = true, .final_reads = probe};
+  return {.next = next, .client = client, .reusable_clients = true, .read_back = probe};
 }
 
 using Indices = std::vector<std::size_t>;
@@ -109,9 +108,14 @@ Client add_client(const char* field, const FieldType& value) {
                            {{{"type", "add"}}, {}, OnError::always_info}, field);
 }
 
-/// Returns Workload::write_request for a workload without keys.
-auto write_request(const char* type, const char* field) {
-  return [=](const Json&, std::int64_t value) { return Json{{"type", type}, {field, value}}; };
+/// Workload::read_back for a set or a counter.
+Probe read_once(const History&) {
+  return probe_with({{"read"}});
+}
+
+/// Returns Workload::write for a set or a counter.
+auto write_with(const char* f) {
+  return [f](const Json&, std::int64_t value) { return Invocation{f, value}; };
 }
 
 /// Generates as many reads as writes of the values 0, 1, 2, ...
@@ -129,7 +133,8 @@ Workload make_broadcast(const WorkloadOptions& options) {
           .client = read_write_client(read, {.body = {{"type", "broadcast"}}}, "message"),
           .setup = {{.body = {{"type", "topology"}, {"topology", topology}}}},
           .next_final = each_worker({{.f = "read", .final = true}}),
-          .write_request = write_request("broadcast", "message")};
+          .read_back = read_once,
+          .write = write_with("broadcast")};
 }
 
 /// Maelstrom does not mark its last reads as final.
@@ -137,7 +142,8 @@ Workload make_g_set(const WorkloadOptions&) {
   return {.next = mixed_generator("add"),
           .client = add_client("element", json_type::list),
           .next_final = each_worker({{"read"}}),
-          .write_request = write_request("add", "element")};
+          .read_back = read_once,
+          .write = write_with("add")};
 }
 
 Invocation next_pn_counter(int /*worker*/, Random& random) {
@@ -174,7 +180,8 @@ Workload make_counter(Invocation (*next)(int, Random&), const WorkloadOptions& o
   Workload workload = {.next = next,
                        .client = add_client("delta", json_type::integer),
                        .next_final = each_worker({{.f = "read", .final = true}}),
-                       .write_request = write_request("add", "delta")};
+                       .read_back = read_once,
+                       .write = write_with("add")};
   // If a crash may lose acknowledged adds, too many of them become uncertain afterwards.
   if (options.strict && !options.crashes_may_lose_writes) use_large_deltas(workload);
   return workload;
@@ -195,12 +202,19 @@ WorkloadSpec counter_spec(const std::string& name, bool can_decrease) {
 
 }  // namespace
 
-FinalGenerator each_worker(const std::vector<Invocation>& operations, int max_workers) {
+FinalGenerator each_worker(const std::vector<Invocation>& operations) {
   if (operations.empty()) return nullptr;
   std::map<int, std::size_t> begun;  // by worker
   return [=](int worker, Random&) mutable -> std::optional<FinalStep> {
-    if (worker >= max_workers || begun[worker] == operations.size()) return std::nullopt;
+    if (begun[worker] == operations.size()) return std::nullopt;
     return FinalStep{operations[begun[worker]++]};
+  };
+}
+
+Probe probe_with(std::vector<Invocation> operations) {
+  if (operations.empty()) return nullptr;
+  return [all = std::move(operations), begun = std::size_t{0}](const Op&) mutable {
+    return begun < all.size() ? std::optional(all[begun++]) : std::nullopt;
   };
 }
 

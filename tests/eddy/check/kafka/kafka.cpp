@@ -283,6 +283,7 @@ void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
   // By process and log: the last poll that committed, and its offset.
   std::map<std::int64_t, std::map<const KafkaLog*, std::pair<const Op*, std::int64_t>>> committed;
   for (const auto& [op, is_end] : history.events) {
+    if (op->completion->final && !op->is_assign()) continue;  // such a poll commits nothing
     if (!is_end) {
       Offsets highest;
       for (const auto& [message, offset] : op->polls)
@@ -434,11 +435,20 @@ std::vector<Json> kafka_keys(const Op& op) {
 
 std::vector<KeyedElement> kafka_elements(const Op& op) {
   std::vector<KeyedElement> messages;
-  if (op.f == "send") messages.push_back({op.value[0][1], op.value[0][2][1]});
+  if (op.f == "send") messages.push_back({op.value.at(0).at(1), op.value[0].at(2).at(1)});
   if (op.f == "poll")
-    for (const auto& [key, records] : op.value[0][1].items())
-      for (const Json& record : records) messages.push_back({key, record[1], /*was_read=*/true});
+    for (const auto& [key, records] : op.value.at(0).at(1).items())
+      for (const Json& record : records) messages.push_back({key, record.at(1), /*was_read=*/true});
   return messages;
+}
+
+/// Many nodes list 0 or -1 for a key without a commit.
+std::vector<KeyedValue> committed_offsets(const Op& op) {
+  std::vector<KeyedValue> offsets;
+  if (const Json* const listed = find_ptr(op.extra, "committed"))
+    for (const Json& key : op.value)
+      offsets.push_back({key, std::max(listed->value(key_name(key), Json(0)), Json(0)), &op});
+  return offsets;
 }
 
 }  // namespace
@@ -451,6 +461,7 @@ Checker kafka_checker() {
           .check = check_kafka,
           .keys_of = kafka_keys,
           .elements_of = kafka_elements,
+          .values_of = committed_offsets,
           .check_propagation = check_poll_propagation};
 }
 

@@ -152,7 +152,7 @@ std::vector<KafkaLag> find_lags(const KafkaHistory& history) {
   std::map<std::string, std::map<std::int64_t, std::int64_t>> known_since_ns;
   std::map<std::int64_t, Offsets> read_offsets;  // by process
   for (const KafkaOperation& op : history.operations) {
-    if (op.failed()) continue;
+    if (op.failed() || op.completion->phase > Phase::final) continue;
     const Offsets reached = reached_offsets(op);
     for (const auto& [key, offset] : reached) {
       auto& since_ns = known_since_ns[key];

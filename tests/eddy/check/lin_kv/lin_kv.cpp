@@ -211,23 +211,18 @@ CheckResult check_lin_kv(const History& history, const CheckOptions&) {
 }
 
 /// A key that was written must still have a value. check_lin_kv() decides if it is the right one.
-void check_final_keys(const OperationsByPhase& history, CheckResult& result) {
+void find_lost_keys(const FinalState& state, CheckResult& result) {
   std::map<Json, const Op*> writes;  // by key: the first
-  for (const auto& [invocation, completion] : history.main_phase)
-    if (completion.f == "write") writes.emplace(completion.value[0], &completion);
-  std::vector<const Op*> reads = history.final_failed;
-  for (const auto& [node, ops] : history.final_ok_by_node)
-    reads.insert(reads.end(), ops.begin(), ops.end());
-  for (const Op* read : reads) {
-    const auto write = writes.find(read->value[0]);
-    if (found_no_value(*read) && write != writes.end())
-      result.add(
-          finding_kind::lost,
-          Sentence("{} did not find key {} at the end, although {} had acknowledged it at {}.",
-                   client_of(*read), mention_key(write->first),
-                   mention(*write->second, write->second->node),
-                   format_seconds(write->second->time_ns)));
-  }
+  for (const auto& [invocation, completion] : state.main_phase)
+    if (completion.f == "write") writes.emplace(key_of(completion), &completion);
+  for (const auto& [node, reads] : state.reads)
+    for (const Op* read : reads)
+      if (const Op* const write = writes[key_of(*read)]; write && found_no_value(*read))
+        result.add(
+            finding_kind::lost,
+            Sentence("{} did not find key {} at the end, although {} had acknowledged it at {}.",
+                     client_of(*read), mention_key(key_of(*read)), mention(*write, write->node),
+                     format_seconds(write->time_ns)));
 }
 
 }  // namespace
@@ -235,9 +230,10 @@ void check_final_keys(const OperationsByPhase& history, CheckResult& result) {
 Checker lin_kv_checker() {
   return {.name = "lin-kv",
           .operation_names = {"write", "cas"},
+          .errors_are_answers = true,
           .check = check_lin_kv,
           .keys_of = [](const Op& op) { return std::vector<Json>(1, key_of(op)); },
-          .check_final_state = check_final_keys};
+          .find_lost_values = find_lost_keys};
 }
 
 }  // namespace eddy

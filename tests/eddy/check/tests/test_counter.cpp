@@ -117,7 +117,8 @@ TEST_CASE("strange reads of a counter are strict-only") {
     CHECK(result.count(kind) == 1);
 
   const Script indefinite = Script().invoke(0, "add", 2).info(0).read(1, 0).final();
-  CHECK(with_final_read(indefinite, 2).count("final-reads-differ") == 1);
+  const History differing = Script(indefinite).read(2, 2).final().history();
+  CHECK(check_final_state(find_checker("g-counter"), differing, {}).count("disagreement") == 1);
 }
 
 TEST_CASE("after a kill a counter may go back") {
@@ -133,7 +134,7 @@ TEST_CASE("an add of unknown outcome that has been read cannot hide a lost add")
                             const char* workload = "g-counter") {
     const CheckResult result =
         find_checker(workload).check(script.read(9, final_read).final().history(), options);
-    CHECK(result.verdict() == Verdict::valid);  // the finding is strict-only
+    CHECK((result.verdict() == Verdict::valid || options.reads_survive_crashes));
     return result.count("lost-add");
   };
   const Script unknown = Script().invoke(0, "add", 1).info(0);

@@ -28,16 +28,18 @@ class CrashTest {
     History history = script_.history();
     for (Op& op : history) {
       if (op.process != nemesis_process) op.node = "n" + std::to_string(op.process);
-      if (op.index >= first_final_) op.phase = Phase::final;
+      if (op.index >= first_final_) op.phase = Phase::agreement;
     }
     return history;
   }
 
+  const std::string& workload() const { return workload_; }
   std::string as_durable() const { return judge(history()); }
   std::string as_survivors() const { return judge(history_of_survivors(history())); }
 
   std::string judge(const History& history) const {
-    return first_finding(check_crash_tolerance(find_checker(workload_), history));
+    return first_finding(
+        check_final_state(find_checker(workload_), history, CrashTolerance::durable));
   }
 
  private:
@@ -52,7 +54,6 @@ TEST_CASE("only a durable cluster must keep what a crashed node alone had acknow
   for (const CrashTest& test :
        {CrashTest("broadcast").ok(0, "broadcast", "7").finally("read", "[]", "[]"),
         CrashTest("g-set").ok(0, "add", "7").finally("read", "[]", "[]"),
-        CrashTest("g-counter").ok(0, "read", "3").finally("read", "2", "2"),
         CrashTest("kafka")
             .ok(0, "send", R"([["send","k",[0,7]]])")
             .finally("poll", R"([["poll",{}]])", R"([["poll",{}]])"),
@@ -81,7 +82,6 @@ TEST_CASE("what a survivor has acknowledged or read must reach every survivor") 
             .ok(0, "broadcast", "7")
             .ok(1, "read", "[7]")
             .finally("read", "[]", "[]"),
-        CrashTest("g-counter").ok(1, "read", "3").finally("read", "2", "2"),
         CrashTest("kafka").ok(1, "poll", polled).finally("poll", polled, R"([["poll",{}]])"),
         CrashTest("txn-list-append")
             .ok(1, "txn", R"([["r",1,[7]]])")
@@ -90,12 +90,15 @@ TEST_CASE("what a survivor has acknowledged or read must reach every survivor") 
             .ok(1, "txn", R"([["r",1,7]])")
             .finally("txn", R"([["r",1,null]])", R"([["r",1,null]])")}) {
     INFO(to_jsonl(test.history()));
-    CHECK(test.as_survivors().starts_with("lost: "));
+    CHECK(
+        check_final_state(find_checker(test.workload()), test.history(), CrashTolerance::survivors)
+            .count("lost") > 0);
   }
 }
 
 TEST_CASE("survivors must agree, but either of two concurrent writes may win") {
-  CHECK(CrashTest("pn-counter").finally("read", "2", "3").as_survivors().starts_with("diverged"));
+  CHECK(
+      CrashTest("pn-counter").finally("read", "2", "3").as_survivors().starts_with("disagreement"));
   CHECK(CrashTest("pn-counter").ok(1, "read", "3").finally("read", "2", "2").as_durable() == "");
   const CrashTest writes =
       CrashTest("txn-rw-register").ok(1, "txn", R"([["w",1,6]])").ok(0, "txn", R"([["w",1,7]])");
@@ -103,7 +106,7 @@ TEST_CASE("survivors must agree, but either of two concurrent writes may win") {
   const char* const seven = R"([["r",1,7]])";
   CHECK(CrashTest(writes).finally("txn", six, six).as_durable() == "");
   CHECK(CrashTest(writes).finally("txn", seven, seven).as_durable() == "");
-  CHECK(CrashTest(writes).finally("txn", six, seven).as_durable().starts_with("diverged"));
+  CHECK(CrashTest(writes).finally("txn", six, seven).as_durable().starts_with("disagreement"));
 }
 
 TEST_CASE("each survivor must answer final reads, and must know the keys of lin-kv") {
@@ -128,4 +131,22 @@ TEST_CASE("a written key of lin-kv is lost if a final read returns null") {
   const CrashTest test = CrashTest("lin-kv").ok(0, "write", "[1,7]");
   CHECK(CrashTest(test).finally("read", "[1,7]", "[1,null]").as_durable().starts_with("lost: "));
   CHECK(CrashTest(test).finally("read", "[2,null]", "[2,null]").as_durable() == "");
+}
+
+TEST_CASE("a counter must keep what a protected read has counted") {
+  const auto anomaly = [](int reader, CrashTolerance tolerance) {
+    History history = CrashTest("g-counter")
+                          .ok(0, "add", "3")
+                          .ok(reader, "read", "3")
+                          .finally("read", "0", "0")
+                          .history();
+    history[1].type = OpType::info;
+    for (Op& op : history) op.final = op.phase != Phase::main;
+    return check_history(find_checker("g-counter"), history, {}, false, TrialFacts{tolerance})
+        .anomalies()
+        .count("lost-add");
+  };
+  CHECK(anomaly(0, CrashTolerance::durable) == 1);
+  CHECK(anomaly(0, CrashTolerance::survivors) == 0);
+  CHECK(anomaly(1, CrashTolerance::survivors) == 1);
 }

@@ -255,9 +255,9 @@ CheckResult check_txn_list_append(const History& history, const CheckOptions& op
 std::vector<KeyedElement> list_elements(const Op& op) {
   std::vector<KeyedElement> elements;
   for (const Json& micro_op : op.value) {
-    if (micro_op[0] == "append") elements.push_back({micro_op[1], micro_op[2]});
+    if (micro_op.at(0) == "append") elements.push_back({micro_op.at(1), micro_op.at(2)});
     if (micro_op[0] == "r")
-      for (const Json& value : micro_op[2])
+      for (const Json& value : micro_op.at(2))
         elements.push_back({micro_op[1], value, /*was_read=*/true});
   }
   return elements;
@@ -271,7 +271,8 @@ Checker list_append_checker() {
           .check = check_txn_list_append,
           .reply_matches = txn_reply_matches,
           .keys_of = keys_of_txn,
-          .elements_of = list_elements};
+          .elements_of = list_elements,
+          .values_of = values_read_by_txn};
 }
 
 }  // namespace eddy

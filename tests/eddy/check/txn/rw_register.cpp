@@ -169,12 +169,12 @@ void find_overwrite(const Op& read, const Json& key, const Json& value,
   }
 }
 
-/// The final reads of a register must be equal. They must not return an overwritten value, or null
-/// if the register had a value.
-void check_final_registers(const OperationsByPhase& history, CheckResult& result) {
+/// A register that had a value must not be null at the end, and a crash must not bring back an
+/// overwritten value. Without a crash, the order of writes is the consistency model's concern.
+void find_lost_registers(const FinalState& state, CheckResult& result) {
   std::map<Json, std::map<std::string, RegisterUse>> uses;  // by key and node
   std::map<Json, Sentence> proofs;                          // by key: evidence that it had a value
-  for (const Operation& op : history.main_phase)
+  for (const Operation& op : state.main_phase)
     for (const Json& step : op.completion.value) {
       const Json& key = step[1];
       const Json& value = step[2];
@@ -185,25 +185,17 @@ void check_final_registers(const OperationsByPhase& history, CheckResult& result
                                format_seconds(op.completion.time_ns));
       RegisterUse& use = uses[key][op.completion.node];
       use.last_seen[value] = op.completion.index;
-      if (step[0] == "r") continue;
+      if (step[0] == "r" || op.invocation.time_ns > state.last_crash_ns) continue;
       use.last_write = &op;
       use.last_written = value;
     }
-  std::map<Json, std::pair<const Op*, Json>> first_reads;  // by key
-  for (const auto& [node, ops] : history.final_ok_by_node)
-    for (const Json& step : ops.back()->value) {
-      const Op& read = *ops.back();
-      const Json& key = step[1];
-      const Json& value = step[2];
-      if (value.is_null() && proofs.contains(key))
-        result.add(finding_kind::lost, Sentence("{} read null from key {} at the end, although {}.",
-                                                client_of(read), mention_key(key), proofs[key]));
-      find_overwrite(read, key, value, uses[key], result);
-      const auto& [first, other] = first_reads.try_emplace(key, &read, value).first->second;
-      if (value != other)
-        result.add("diverged",
-                   Sentence("{} read {} from key {} at the end, but {} read {}.", client_of(read),
-                            value, mention_key(key), client_of(*first), other));
+  for (const auto& [key, by_node] : state.values)
+    for (const auto& [node, last] : by_node) {
+      if (last.value.is_null() && proofs.contains(key))
+        result.add(finding_kind::lost,
+                   Sentence("{} read null from key {} at the end, although {}.",
+                            client_of(*last.read), mention_key(key), proofs[key]));
+      find_overwrite(*last.read, key, last.value, uses[key], result);
     }
 }
 
@@ -255,7 +247,8 @@ Checker rw_register_checker() {
           .check = check_txn_rw_register,
           .reply_matches = txn_reply_matches,
           .keys_of = keys_of_txn,
-          .check_final_state = check_final_registers,
+          .values_of = values_read_by_txn,
+          .find_lost_values = find_lost_registers,
           .check_propagation = check_register_propagation};
 }
 

@@ -163,6 +163,13 @@ bool txn_reply_matches(const Json& reply, const Json& request) {
          std::equal(reply.begin(), reply.end(), request.begin(), request.end(), answers_step);
 }
 
+std::vector<KeyedValue> values_read_by_txn(const Op& op) {
+  std::vector<KeyedValue> values;
+  for (const Json& read : op.value)
+    values.push_back({read.at(1), read.at(2).empty() ? Json() : read[2], &op});
+  return values;
+}
+
 std::vector<Json> keys_of_txn(const Op& op) {
   std::vector<Json> keys;
   for (const Json& micro_op : op.value) keys.push_back(micro_op[1]);

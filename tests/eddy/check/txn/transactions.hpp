@@ -98,6 +98,8 @@ TxnHistory read_txns(const History& history, const ReadMicroOp& read_micro_op);
 bool txn_reply_matches(const Json& reply, const Json& request);
 /// For Checker::keys_of.
 std::vector<Json> keys_of_txn(const Op& op);
+/// For Checker::values_of. An empty list counts as null.
+std::vector<KeyedValue> values_read_by_txn(const Op& op);
 
 /// The readers, writers and successors of each version. Indexed by version.
 struct VersionOrder {

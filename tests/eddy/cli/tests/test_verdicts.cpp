@@ -4,7 +4,7 @@
 #include <set>
 
 #include "tests/catch.hpp"
-#include "tests/eddy/check/json.hpp"
+#include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
@@ -233,7 +233,7 @@ TEST_CASE("after the faults, a strict test requires every node to accept a write
                               "50 --time-limit 8 --nemesis-interval 3" +
                               bin("spin_lock_counter.py");
   eddy.expect(1, counter + "--strict --nemesis loss");
-  eddy.expect_line("why", "no-final-write: n0 no longer accepts writes");
+  eddy.expect_line("why", ": n0 no longer accepts writes");
   CHECK_FALSE(contains(eddy.output(), "`cas` to"));  // it retries that one
   eddy.write("copy", eddy.text_of("store/latest/history.jsonl"));
   eddy.expect(1, "check --strict -w g-counter copy");
@@ -256,6 +256,19 @@ TEST_CASE("final operations are retried, unless the test is Maelstrom's") {
                      bin("log_slips.py") + "misses_final_poll");
   eddy.expect(1, simulate_seed_1 + "--no-shrink -w kafka --node-count 1 --time-limit 3 --rate 20" +
                      bin("log_slips.py") + "misses_final_poll");
+}
+
+TEST_CASE("a write that timed out may take effect between two final reads") {
+  if (!can_run_python_in_virtual_time()) return;
+  VerdictRunner eddy;
+  eddy.expect(0, simulate_seed_1 +
+                     "--strict -w txn-rw-register --node-count 2 --concurrency 4n --time-limit 3 "
+                     "--key-count 1 --max-txn-length 1" +
+                     bin("late_write.py"));
+  // The nodes differ in three rounds of reads, and agree in the fourth.
+  const History history = read_history(eddy.text_of("store/latest/history.jsonl"));
+  CHECK(std::ranges::count(history, Phase::agreement, &Op::phase) == 4 * 2 * 2);
+  eddy.expect(0, "check store/latest");
 }
 
 TEST_CASE("a strict check needs a final read, and any check a complete history") {
@@ -315,9 +328,9 @@ TEST_CASE("the first line has the facts, and the trace has the operations") {
   VerdictRunner eddy;
   eddy.expect(1,
               fuzz_seed_1 + "--no-shrink -w txn-rw-register --node-count 2" + bin("lonely_txn.py"));
-  eddy.expect_line("failed", "returned 1 for key 4 on n0, but nothing on n1");
-  eddy.expect_output("of n0: ok txn [[\"r\",2,null],[\"r\",4,1]");
-  eddy.expect_output("of n1: ok txn [[\"r\",2,null],[\"r\",4,null]");
+  eddy.expect_line("failed", "disagreement");
+  for (const std::string node : {"n0", "n1"})
+    eddy.expect_output("of " + node + ": ok txn [[\"r\",");
 
   eddy.expect(1,
               "test --simulate --seed 10 --no-shrink -w g-counter --node-count 3 --concurrency 3n "

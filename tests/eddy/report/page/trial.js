@@ -89,10 +89,9 @@ function pairOperations({nodes, workerCount, workload, laneByName}, history) {
     if (event.process === "nemesis") continue;
     if (event.type === "invoke") {
       const worker = event.process % workerCount;
-      const isProbe = ["convergence", "write"].includes(event.phase);  // its values are raw bodies
       const op = {
         id: ops.length, index: event.index, endIndex: null,
-        f: event.f, format: (!isProbe && workload.formats[event.f]) || "",
+        f: event.f, format: workload.formats[event.f] || "",
         process: event.process, worker, lane: laneByName.get("worker " + worker),
         // Maelstrom's histories name neither, but there a worker never changes its node.
         client: event.client ?? `process ${event.process}`,

@@ -173,7 +173,7 @@ TEST_CASE("in a strict test, the final read of every node must have every value"
     for (Op& op : test.history) op.phase = op.index < 2 ? Phase::main : Phase::final;
     CHECK(test.check().passed());
     test.options.strict = true;
-    CHECK(test.check().first_anomaly() == "incomplete-final-read");
+    CHECK(test.check().first_anomaly() == "disagreement");
     test.history[2].phase = test.history[3].phase = Phase::main;  // now it is merely stale
     CHECK(test.check().passed());
   }
@@ -233,9 +233,6 @@ TEST_CASE("a test is invalid if any part of its results is") {
   SECTION("nodes that never stop sending") {
     test.quiescent = false;
     CHECK(contains(test.check().explanations[0].sentence.text, "--quiescent"));
-  }
-  SECTION("nodes that differ in the end") {
-    test.convergence.emplace().add("convergence", "they differ");
   }
   SECTION("low availability") {
     Script script;

@@ -69,7 +69,9 @@ std::set<std::string> anomalies_after_kills(const std::string& workload,
   for (options.seed = 1; options.seed <= 60; ++options.seed) {
     const TrialResult results = run_trial(options).result;
     INFO(command_line(options) << "\n" << format_summary(results));
-    CHECK(results.anomalies().count("convergence") == 0);
+    TestOptions strict = options;
+    strict.strict = true;
+    CHECK(run_trial(strict).result.anomalies().count("disagreement") == 0);
     if (results.status() != TrialResult::Status::inconclusive) anomalies.merge(results.anomalies());
   }
   return anomalies;

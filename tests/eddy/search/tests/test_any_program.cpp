@@ -252,5 +252,5 @@ for line in sys.stdin:
   options.node_count = 2;
   options.time_limit_s = 1;
   options.strict = true;
-  CHECK(run_trial(options).convergence.value().findings.empty());
+  CHECK(run_trial(options).result.other_checks.at("final-state").count("disagreement") == 0);
 }

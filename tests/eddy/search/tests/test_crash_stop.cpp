@@ -72,7 +72,7 @@ TEST_CASE("nodes that keep their data in memory pass as survivors, but are not d
     const TrialResult results = run_trial(options).result;
     INFO(command_line(options) << "\n" << format_summary(results));
     CHECK(results.passed());
-    CHECK(results.other_checks.contains("crash-tolerance"));
+    CHECK(results.other_checks.contains("final-state"));
   }
 }
 

@@ -72,7 +72,7 @@ TEST_CASE("the last reads are no operations to remove, even if they are not mark
 }
 
 TEST_CASE("shrinking keeps the anomaly and leaves little else") {
-  TestOptions options = failing("broadcast", "dropped-value");
+  TestOptions options = failing("echo", "wrong-echo");
   options.node_count = 3;
   options.faults = {FaultKind::pause, FaultKind::slow};
   const Shrunk smallest = shrunk(options);

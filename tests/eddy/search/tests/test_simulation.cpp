@@ -90,7 +90,7 @@ TEST_CASE("some bugs are found by strict tests only") {
 }
 
 TEST_CASE("a seed gives the same history on every machine and with every compiler") {
-  constexpr std::uint64_t expected = 0xcd7b2b32a9aa99fd;
+  constexpr std::uint64_t expected = 0xd34e4bb545ddfcb7;
   std::uint64_t hash = 0xcbf29ce484222325;  // FNV-1a
   std::set<std::string> histories;
   for (const auto& [workload, node] : {std::pair("broadcast", "/broadcast/naive_broadcast"),
@@ -187,10 +187,11 @@ TEST_CASE("nodes that differ in the end are a failure") {
   for (const char* workload : {"txn-rw-register", "kafka"}) {
     TestOptions options = broken(workload, "none");
     options.consistency_models = {"read-uncommitted"};
+    options.strict = true;
     options.node_count = 2;  // these know nothing of each other
     const TrialResult results = run_trial(options).result;
     INFO(workload << ": " << format_summary(results));
-    CHECK(results.anomalies().count("convergence") == 1);
+    CHECK(results.anomalies().count("disagreement") == 1);
   }
 }
 

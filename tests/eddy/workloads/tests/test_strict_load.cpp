@@ -66,9 +66,12 @@ TEST_CASE("strict lin-kv limits the uncertain writes of a key, and reads all key
     if (const Invocation each = load.run(OpType::info); each.f == "write")
       REQUIRE(++writes[each.value[0]] <= 4);
   std::set<std::string> kinds;
-  while (const auto step = load.workload.next_final(0, load.random)) {
-    kinds.insert(step->invocation.f);
-    if (step->invocation.f == "read") writes.erase(step->invocation.value[0]);
+  History history;
+  for (const auto& [key, count] : writes) history.push_back({.f = "write", .value = {key, 0}});
+  const Probe probe = load.workload.read_back(history);
+  while (const auto invocation = probe({})) {
+    kinds.insert(invocation->f);
+    if (invocation->f == "read") writes.erase(invocation->value[0]);
   }
   CHECK(writes.empty());
   CHECK(kinds.size() == 3);  // none has succeeded yet
