@@ -15,6 +15,7 @@ need cmake cmake
 need ninja-build ninja
 need python3 python3
 need nlohmann-json3-dev nlohmann/json.hpp
+! has_eddy || need libcli11-dev CLI/CLI.hpp
 ! has_eddy || need libfmt-dev fmt/format.h
 need catch2 catch2
 if [[ $(uname) == Darwin ]]; then
@@ -39,6 +40,7 @@ if [[ $(uname) == Darwin ]]; then
     case ${packages[i]} in
       clang* | libclang-rt-dev) packages[i]=llvm ;;
       gnuplot-nox) packages[i]=gnuplot ;;
+      libcli11-dev) packages[i]=cli11 ;;
       libfmt-dev) packages[i]=fmt ;;
       ninja-build) packages[i]=ninja ;;
       nlohmann-json3-dev) packages[i]=nlohmann-json ;;

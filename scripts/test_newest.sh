@@ -9,7 +9,8 @@ cd "$root"
 [[ $* =~ ^((clang|gcc) ?)+$ ]] || usage
 
 # The versions are pinned, so that this test cannot begin to fail without a commit.
-packages=(clangxx=23.1.3 libcxx-devel=22.1.2 gxx=14.4.0 cmake=4.4.4 nlohmann_json=3.12.0 fmt=12.2.0 catch2=3.16.0 zlib=1.3.2)
+packages=(clangxx=23.1.3 libcxx-devel=22.1.2 gxx=14.4.0 cmake=4.4.4 nlohmann_json=3.12.0 fmt=12.2.0 catch2=3.16.0 zlib=1.3.2
+  cli11=2.7.2)
 prefix=${XDG_CACHE_HOME:-$HOME/.cache}/glomers/newest-$(cksum <<<"${packages[*]}" | cut -d' ' -f1)
 if [[ ! -e $prefix/installed ]]; then
   rm -rf "$prefix"

@@ -20,6 +20,7 @@ enum class CrashTolerance {
   survivors,  ///< what a surviving node has acknowledged or read reaches all survivors
   durable     ///< nothing acknowledged is lost
 };
+inline const std::vector<std::string> crash_tolerance_names = {"none", "survivors", "durable"};
 
 /// The links that a fault has cut, as pairs (from, to).
 using Cut = std::set<std::pair<std::string, std::string>>;

@@ -22,14 +22,17 @@ std::string find_history(const std::string& path) {
   throw UsageError(path + " contains neither history.jsonl nor history.edn");
 }
 
-/// Takes the options that decide a verdict from the saved test, unless the user has `given` them.
-void restore_options(SavedTest& saved, const std::set<std::string>& given, TestOptions& test) {
+/// Takes the options that decide a verdict from the saved test, unless the user has given them.
+void restore_options(SavedTest& saved, const CLI::App& app, TestOptions& test) {
   if (saved.options.contains("custom")) saved.options.erase("workload");  // only its name is known
-  for (const Flag& flag :
-       test_flags(test, {"workload", "strict", "consistency-models", "crash-tolerance"}))
-    if (const Json* const value = find_ptr(saved.options, flag.name);
-        value && !given.contains(flag.name))
-      flag.set(value->is_array() ? join<Strings>(*value, ",") : key_name(*value));
+  Strings words;
+  for (const std::string name :
+       {"workload", "strict", "simulate", "quiescent", "consistency-models", "crash-tolerance"})
+    if (const Json* const value = find_ptr(saved.options, name);
+        value && !is_given(app, "--" + name))
+      words.push_back("--" + name + '=' +
+                      (value->is_array() ? join<Strings>(*value, ",") : key_name(*value)));
+  parse_test_options(words, test);
   saved.facts.tolerance = test.crash_tolerance;
 }
 
@@ -41,23 +44,19 @@ History read_file_or_input(const std::string& path) {
   return read_history(is_edn_history(text) ? edn_to_jsonl(text) : text);
 }
 
-}  // namespace
-
-int check_command(Arguments args) {
+struct CheckArguments {
   TestOptions test;
-  test.workload = "";  // required, unless the test was saved
   std::string file = "-";
   bool as_json = false;
-  std::vector<Flag> flags = test_flags(test, {"workload", "strict", "consistency-models"});
-  flags.back().help += " (default: the saved test's models, or else strict-serializable)";
-  flags.push_back({"json", "", &as_json, "print the checker's full result as JSON"});
-  const auto given = args.parse({flags}, &file);
+};
 
+int run_check(const CLI::App& app, CheckArguments& arguments) {
+  auto& [test, file, as_json] = arguments;
   if (fs::is_directory(file)) file = find_history(file);
   const std::string name = file == "-" ? "standard input" : file;
   std::optional<SavedTest> saved;
   if (fs::path(file).stem() == "history") saved = read_saved_test(fs::path(file).parent_path());
-  if (saved) restore_options(*saved, given, test);
+  if (saved) restore_options(*saved, app, test);
   const WorkloadSpec& spec = find_workload(test.workload);
   try {
     TrialResult results;
@@ -69,7 +68,7 @@ int check_command(Arguments args) {
       results = {check_history(spec.checker, history, {test.consistency_models}, test.strict,
                                saved ? std::optional(saved->facts) : std::nullopt)};
     }
-    if (given.contains("consistency-models") && !spec.has_transactions)
+    if (is_given(app, "--consistency-models") && !spec.has_transactions)
       add_notes({"--consistency-models does nothing in the workload " + spec.checker.name},
                 results.notes);
     if (as_json) {
@@ -81,7 +80,7 @@ int check_command(Arguments args) {
       if (!results.passed()) json["why"] = results.why();
       std::cout << dump_json(json, 2) << '\n';
     } else {
-      std::cout << format_summary(results)
+      std::cout << format_summary(results) << checked_line(resolve(test))
                 << labeled_line("history", name + ", checked as " + spec.checker.name);
     }
     return exit_status_of(results);
@@ -90,14 +89,31 @@ int check_command(Arguments args) {
   }
 }
 
-int report_command(Arguments args) {
-  std::string directory = "store/latest";
-  args.parse({}, &directory);
+int run_report(const std::string& directory) {
   const std::filesystem::path path = directory;
   require_usage(exists(path / "results.json") || exists(path / "history.edn"),
                 directory + " is not the directory of one test, store/<workload>/<time>");
   std::cout << write_report(path).string() << '\n';
   return exit_valid;
+}
+
+}  // namespace
+
+RunCommand check_command(CLI::App& app) {
+  const auto arguments = std::make_shared<CheckArguments>();
+  arguments->test.workload = "";  // required, unless the test was saved
+  app.add_option("FILE", arguments->file,
+                 "history.jsonl, Maelstrom's history.edn, or their directory (default:\nstandard "
+                 "input). A saved test's own options replace the defaults");
+  add_switch(app, "--json", arguments->as_json, "print the checker's full result as JSON");
+  add_test_options(app, arguments->test, {"--workload", "--strict", "--consistency-models"});
+  return [&app, arguments](const Strings&) { return run_check(app, *arguments); };
+}
+
+RunCommand report_command(CLI::App& app) {
+  const auto directory = std::make_shared<std::string>("store/latest");
+  app.add_option("DIR", *directory, "the directory of the test")->capture_default_str();
+  return [directory](const Strings&) { return run_report(*directory); };
 }
 
 }  // namespace eddy

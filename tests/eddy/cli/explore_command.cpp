@@ -67,7 +67,7 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
     std::cout << fmt::format(
         "deviations {}  {} of {} schedules run; {} ended in a known state, {} were inconclusive\n",
         level.deviations, level.run, level.total, level.pruned, level.inconclusive);
-  std::cout << note_lines(found.notes) << verdict_line(found);
+  std::cout << note_lines(found.notes) << checked_line(test) << verdict_line(found);
   if (found.failure) {
     std::cout << labeled_line("again", schedule_command(test, found.failure->schedule))
               << std::flush;
@@ -78,44 +78,27 @@ int run_exploration(const ExploredTest& test, ExploreOptions options, const std:
   return exit_status_of(found);
 }
 
-}  // namespace
-
-int explore_command(Arguments args) {
+struct ExploreArguments {
   TestOptions options = explore_defaults();
-  options.workload = "";  // required
   ExploreOptions limits = {.processes = processor_count()};
-  int window_ms = 5000, fault_duration_ms = 1000;
+  int window_ms = 5000;
+  int fault_duration_ms = 1000;
   std::uint64_t operations = 3;
-  std::string script, schedule, store = "store";
-  const std::vector<Flag> shared = test_flags(
-      options, {"workload", "bin", "simulate", "lockstep", "quiescent", "node-count", "concurrency",
-                "topology", "crash-tolerance", "strict", "consistency-models"});
-  const std::vector<Flag> own = {
-      with_choices({"nemesis", "FAULT,...", &options.faults, "faults that schedules may contain:"},
-                   fault_names(explorable_faults())),
-      {"seed", "N", &options.seed, "seed for the script and the nodes (default: 0)", 0, 0x1p64},
-      {"operations", "N", &operations, "number of operations to generate", 1, 1000},
-      {"script", "SCRIPT", &script,
-       "run these operations instead of generated ones, e.g. 'n0 add 1; wait 500; n1 read'"},
-      {"deviations", "N", &limits.deviations,
-       "maximum number of faults or timing changes in one run"},
-      {"window", "MS", &window_ms, "period in which deviations may occur", 1, 1e6},
-      {"long-fault", "MS", &fault_duration_ms,
-       "duration of a fault that takes time, such as a pause", 1, 1e6},
-      {"schedule", "SCHEDULE", &schedule,
-       "replay one schedule, such as 12:lost,31:killed; `regular` has no deviations"},
-      store_flag(store)};
-  const auto given = args.parse({shared, own});
+  std::string script;
+  std::string schedule;
+  std::string store = "store";
+};
 
-  require_usage(!given.contains("script") || !given.contains("operations"),
-                "--script cannot be combined with --operations");
-  require_usage(!given.contains("schedule") || !given.contains("deviations"),
-                "--schedule cannot be combined with --deviations");
-  require_usage(options.node_count > 1 || !options.has_fault(FaultKind::partition),
-                "--nemesis partition cannot take effect with a single node");
+int run_explore(const CLI::App& app, const std::shared_ptr<ExploreArguments>& arguments,
+                const Strings& node_arguments) {
+  auto& [options, limits, window_ms, fault_duration_ms, operations, script, schedule, store] =
+      *arguments;
+  note_unless(script.empty(), app, "--operations", "with --script", options);
+  note_unless(schedule.empty(), app, "--deviations", "with --schedule", options);
+  options.simulate = true;
   options.time_limit_s = window_ms / 1000.0;
-  options.node_arguments = args.node_args;
-  ExploredTest test = {finish_options(options, given), {}, glomers::from_ms(fault_duration_ms)};
+  options.node_arguments = node_arguments;
+  ExploredTest test = {finish_options(app, options), {}, glomers::from_ms(fault_duration_ms)};
   test.script = script.empty() ? generate_script(test, operations) : parse_script(test, script);
   Time waits{0};
   for (const ScriptedOperation& operation : test.script) waits += operation.wait;
@@ -125,6 +108,36 @@ int explore_command(Arguments args) {
   catch_interrupts();
   if (schedule.empty()) return run_exploration(test, limits, store);
   return show_schedule(test, parse_schedule(schedule), store);
+}
+
+}  // namespace
+
+RunCommand explore_command(CLI::App& app) {
+  const auto arguments = std::make_shared<ExploreArguments>();
+  TestOptions& options = arguments->options;
+  options.workload = "";  // required
+  app.allow_extras();
+  add_test_options(
+      app, options,
+      {"--workload", "--bin", "--simulate", "--lockstep", "--env", "--node-count", "--concurrency",
+       "--topology", "--crash-tolerance", "--strict", "--quiescent", "--consistency-models"});
+  add_faults(app, options.faults, explorable_faults(), "faults that schedules may contain");
+  add_number(app, "--seed", "N", options.seed, "seed for the script and the nodes (default: 0)", 0,
+             UINT64_MAX);
+  add_number(app, "--operations", "N", arguments->operations, "number of operations to generate", 1,
+             1000);
+  add_text(app, "--script", "SCRIPT", arguments->script,
+           "run these operations instead, e.g. 'n0 add 1; wait 500; n1 read'");
+  add_number(app, "--deviations", "N", arguments->limits.deviations,
+             "maximum number of faults or timing changes in one run");
+  add_number(app, "--window", "MS", arguments->window_ms, "period in which deviations may occur", 1,
+             1'000'000);
+  add_number(app, "--long-fault", "MS", arguments->fault_duration_ms,
+             "duration of a fault that takes time, such as a pause", 1, 1'000'000);
+  add_text(app, "--schedule", "SCHEDULE", arguments->schedule,
+           "replay one schedule, such as 12:lost,31:killed, or `regular`");
+  add_store_option(app, arguments->store);
+  return std::bind_front(run_explore, std::cref(app), arguments);
 }
 
 }  // namespace eddy

@@ -1,25 +1,37 @@
 #pragma once
 
-#include <set>
 #include <string>
 #include <vector>
 
-#include "tests/eddy/cli/flags.hpp"
 #include "tests/eddy/run/options.hpp"
 
 // Converts between command lines and TestOptions.
 
+namespace CLI {
+class App;  // its header takes long to compile
+}
+
 namespace eddy {
 
-/// Returns the flags that set the fields of `test`.
-std::vector<Flag> test_flags(TestOptions& test);
+/// Adds the options that set the fields of `test`: all of them, or `only` those with these names.
+void add_test_options(CLI::App& app, TestOptions& test, const Strings& only = {});
 
-/// Returns only the named flags.
-std::vector<Flag> test_flags(TestOptions& test, const Strings& names);
+/// Adds the option --nemesis.
+void add_faults(CLI::App& app, FaultKinds& faults, const FaultKinds& allowed,
+                const std::string& help);
 
-/// Resolves and validates the options. One that was `given` but has no effect is a UsageError if it
-/// is eddy's own, and gets a note if it is Maelstrom's, whose command lines must keep working.
-Test finish_options(TestOptions& options, const std::set<std::string>& given);
+/// Sets the fields that these words of a command line name. Throws UsageError.
+void parse_test_options(const Strings& words, TestOptions& test);
+
+/// If the user gave the option although it has no effect, adds the note "NAME does nothing WHEN".
+void note_unless(bool has_effect, const CLI::App& app, const std::string& name,
+                 const std::string& when, TestOptions& test);
+
+/// Resolves and validates the options that `app` has parsed, and notes those without an effect.
+Test finish_options(const CLI::App& app, TestOptions& options);
+
+/// Returns the words for the options that differ from the `defaults`.
+Strings changed_options(TestOptions options, TestOptions defaults = {});
 
 Json to_json(Test test);
 

@@ -26,12 +26,11 @@ namespace {
 
 struct SuiteOptions {
   std::string table;  ///< a file; empty for the built-in table
-  std::string bin_dir = solutions_directory();
+  std::string bin_dir;
   Strings programs;  ///< "3c=./broadcast"
   Strings only;
   std::string store = "store";
-  bool simulate = false;
-  Strings test_arguments;  ///< for each part
+  TestOptions test;  ///< the options that all parts share
   bool quick = false;
   bool json = false;
 };
@@ -140,7 +139,7 @@ std::vector<SuitePart> read_parts(const SuiteOptions& options) {
 /// Replaces this process with the test of a part, which saves its files in the directory `store`.
 int exec_part(const SuitePart& part, const SuiteOptions& options, const fs::path& store) {
   Strings command = {executable_path(), "test", "--seed", "1", "--store", store};
-  command.insert(command.end(), options.test_arguments.begin(), options.test_arguments.end());
+  for (const std::string& word : changed_options(options.test)) command.push_back(word);
   if (!part.program.empty()) command.insert(command.end(), {"--bin", part.program});
   for (const std::string& word : split_words(part.options)) command.push_back(word);
   const int output =
@@ -178,13 +177,13 @@ void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
       finish_part(part, directory);
       std::cerr << fmt::format("finished part {}\n", part.name);
       running.erase(ended);
-    } else if (!waiting.empty() && (!options.simulate || running.size() < processor_count())) {
+    } else if (!waiting.empty() && (!options.test.simulate || running.size() < processor_count())) {
       const fs::path store = directory / waiting[0]->name;
       fs::create_directories(store);
       running.try_emplace(waiting[0], [&] { return exec_part(*waiting[0], options, store); });
       waiting.erase(waiting.begin());
       // Stagger the starts, when programs use the most CPU time.
-      if (!options.simulate) std::this_thread::sleep_for(500ms);
+      if (!options.test.simulate) std::this_thread::sleep_for(500ms);
     } else {
       Strings names;
       for (const auto& [part, process] : running) names.push_back(part->name);
@@ -201,7 +200,7 @@ void run_together(std::vector<SuitePart*> waiting, const SuiteOptions& options,
 /// Whether the part needs the machine to itself. Other parts could make it miss a time limit,
 /// unless its program is one of this project's solutions, which need little CPU time.
 bool must_run_alone(const SuitePart& part, const SuiteOptions& options) {
-  return !options.simulate && !uses_our_solution(part) &&
+  return !options.test.simulate && !uses_our_solution(part) &&
          std::ranges::any_of(part.limits, &PartMetric::is_time);
 }
 
@@ -248,7 +247,7 @@ int run_suite(const SuiteOptions& options) {
   const auto passed = std::ranges::count(parts, valid, &SuitePart::status);
   const std::string title =
       fmt::format("{}: {} of {} parts pass, judged by eddy in {} time", name, passed, parts.size(),
-                  options.simulate ? "virtual" : "real");
+                  options.test.simulate ? "virtual" : "real");
   const Json table = write_table(directory, title, build_text(), parts);
   if (options.json)
     std::cout << dump_json(table, 2) << '\n';
@@ -263,29 +262,27 @@ int run_suite(const SuiteOptions& options) {
 
 }  // namespace
 
-int suite_command(Arguments args) {
-  SuiteOptions options;
-  const std::vector<Flag> flags = {
-      {"bin-dir", "DIR", &options.bin_dir,
-       "directory of your programs, with names such as broadcast or unique_ids.py"},
-      {"program", "PART=FILE,...", &options.programs,
-       "assign programs to parts or challenges: 3c=./gossip,5=./log"},
-      {"only", "PART,...", &options.only, "run only these parts or challenges: 3,5c"},
-      {"quick", "", &options.quick, "send requests for only 5 s in each part"},
-      {"json", "", &options.json, "print the results as JSON"},
-      store_flag(options.store)};
-  TestOptions test;
-  const auto shared = test_flags(test, {"simulate", "lockstep", "quiescent", "crash-tolerance"});
-  const auto given = args.parse({flags, shared}, &options.table);
-  for (const Flag& flag : shared)
-    if (!flag.text().empty())
-      options.test_arguments.push_back("--" + flag.name + '=' + flag.text());
-  options.simulate = test.simulate || test.lockstep;
-  if (given.contains("program") && !given.contains("bin-dir")) options.bin_dir.clear();
-  for (const std::string& path : {options.table, options.bin_dir})
-    require_usage(path.empty() || path == solutions_directory() || fs::exists(path),
-                  path + " does not exist");
-  return run_suite(options);
+RunCommand suite_command(CLI::App& app) {
+  const auto options = std::make_shared<SuiteOptions>();
+  app.add_option("FILE", options->table, "lists one test per line (default: the Gossip Glomers)")
+      ->check(CLI::ExistingFile);
+  app.add_option("--bin-dir", options->bin_dir,
+                 "directory of programs named after workloads: kafka, unique_ids.py")
+      ->check(CLI::ExistingDirectory);
+  add_list(app, "--program", "PART=FILE", options->programs,
+           "assign programs to parts or challenges: 3c=./gossip,5=./log");
+  add_list(app, "--only", "PART", options->only, "run only these parts or challenges: 3,5c");
+  add_switch(app, "--quick", options->quick, "send requests for only 5 s in each part");
+  add_switch(app, "--json", options->json, "print the results as JSON");
+  add_store_option(app, options->store);
+  add_test_options(app, options->test,
+                   {"--simulate", "--lockstep", "--env", "--quiescent", "--crash-tolerance"});
+  return [options](const Strings&) {
+    if (options->programs.empty() && options->bin_dir.empty())
+      options->bin_dir = solutions_directory();
+    options->test.simulate |= options->test.lockstep;
+    return run_suite(*options);
+  };
 }
 
 }  // namespace eddy

@@ -28,9 +28,7 @@ std::string coverage_lines(const SeedSearchResult& results, const Test& base) {
   if (!untried.empty())
     text += labeled_line("not covered", "{} (never injected, or had no effect)",
                          join(fault_names(untried), ", "));
-  if (base.spec->has_transactions)
-    text += labeled_line("checked", join(base.options.consistency_models, ", "));
-  return text;
+  return text + checked_line(base);
 }
 
 /// Lists the failures or the coverage of a sweep or of fuzzing, and its notes.
@@ -59,11 +57,23 @@ std::string format_seeds(const SeedSearchResult& results, const Test& base) {
 const Strings default_fuzz_faults = {"partition", "one-way", "stall", "loss", "duplicate",
                                      "reorder",   "hold",    "slow",  "pause"};
 
-/// The flags that both commands have in addition to those of the test itself.
-std::vector<Flag> common_flags(SeedLimits& limits, SaveOptions& save) {
-  return {{"jobs", "N", &limits.processes, "number of seeds to run in parallel", 1, 10'000},
-          {"no-shrink", "", &save.no_shrink, "do not shrink a failing test"},
-          store_flag(save.store)};
+struct TestArguments {
+  TestOptions options;
+  SaveOptions save;
+  SeedLimits limits = {.processes = processor_count()};
+  std::string nodes_file;        ///< only for `test`
+  int test_count = 1;            ///< likewise
+  Strings faults = {"default"};  ///< only for `fuzz`
+  int node_count = 0;            ///< likewise
+};
+
+/// Adds the options that both commands have in addition to those of the test itself.
+void add_common_options(CLI::App& app, TestArguments& arguments) {
+  app.allow_extras();
+  add_number(app, "--jobs", "N", arguments.limits.processes, "number of seeds to run in parallel",
+             1, 10'000);
+  add_switch(app, "--no-shrink", arguments.save.no_shrink, "do not shrink a failing test");
+  add_store_option(app, arguments.save.store);
 }
 
 /// Runs a sweep or fuzzes, and shows the first seed that fails. Returns the exit status.
@@ -109,121 +119,121 @@ FaultKinds expand_faults(const Strings& named, int node_count) {
     const bool is_named = contains(named, spec.name);
     const bool is_default = contains(named, "default") && contains(default_fuzz_faults, spec.name);
     const bool is_possible = node_count != 1 || !spec.has(FaultSpec::between_nodes);
-    require_usage(is_possible || !is_named, "--nemesis " + spec.name + " needs at least two nodes");
-    if (is_possible && (is_named || is_default)) faults.push_back(fault);
+    if (is_named || (is_default && is_possible)) faults.push_back(fault);
   }
   return faults;
 }
 
-}  // namespace
+/// Command lines for Maelstrom may contain Jepsen's options for remote machines and logging.
+const std::string jepsen_group = "Jepsen's options, which are accepted and ignored";
 
-int test_command(Arguments args) {
-  TestOptions options;
-  SaveOptions save;
-  SeedLimits limits = {.processes = processor_count()};
-  std::string nodes_file;
-  int test_count = 1;
-  std::vector<Flag> own = {
-      {"node", "NAME", &options.node_names, "add a node with this name; -n for short"},
-      {"nodes-file", "FILE", &nodes_file, "read the names of the nodes, one per line"},
-      {"test-count", "N", &test_count,
-       "run the test N times; stop at the first run that does not pass", 1},
-      {"seeds", "N", &limits.seeds, "number of seeds to simulate; stops at the first failure", 1},
-      {"keep-going", "", &limits.keep_going, "run all --seeds, even if one fails"}};
-  // Command lines for Maelstrom may contain Jepsen's options for remote machines and logging.
-  std::string text;
-  bool is_set = false;
-  std::vector<Flag> ignored;
-  for (const char* name : {"username", "password", "ssh-private-key"})
-    ignored.push_back({name, "TEXT", &text, ""});
-  for (const char* name :
-       {"no-ssh", "logging-json", "leave-db-running", "strict-host-key-checking"})
-    ignored.push_back({name, "", &is_set, ""});
-  std::vector<Flag> shared = test_flags(options);
-  std::ranges::find(shared, "concurrency", &Flag::name)->heading = "Workload options";
-  std::ranges::find(shared, "latency", &Flag::name)->heading = "Network and fault options";
-  std::ranges::find(shared, "crash-tolerance", &Flag::name)->heading = "Checking options";
-  std::ranges::find(shared, "log-stderr", &Flag::name)->heading = "Logging options";
-  ignored.front().heading = "Jepsen's options, which are accepted and ignored";
-  own.front().heading = "Other ways to name the nodes";
-  std::ranges::find(own, "test-count", &Flag::name)->heading = "Repeating and saving tests";
-  const auto given = args.parse({shared, own, common_flags(limits, save), ignored});
-
-  if (!given.contains("seed")) options.seed = std::random_device()() % 1'000'000;
-  if (!nodes_file.empty()) read_node_names(nodes_file, options.node_names);
-  if (given.contains("node-count")) options.node_names.clear();  // as in Maelstrom
+int run_test(const CLI::App& app, const std::shared_ptr<TestArguments>& arguments,
+             const Strings& node_arguments) {
+  TestOptions& options = arguments->options;
+  const SeedLimits& limits = arguments->limits;
+  if (!is_given(app, "--seed")) options.seed = std::random_device()() % 1'000'000;
+  if (!arguments->nodes_file.empty()) read_node_names(arguments->nodes_file, options.node_names);
+  if (is_given(app, "--node-count")) options.node_names.clear();  // as in Maelstrom
   if (!options.node_names.empty()) options.node_count = static_cast<int>(options.node_names.size());
-  options.node_arguments = args.node_args;
-  for (const Flag& flag : ignored)
-    if (given.contains(flag.name))
-      options.notes.push_back(fmt::format("--{} does nothing here: it is for Jepsen", flag.name));
+  options.node_arguments = node_arguments;
 
-  const bool has_seeds = given.contains("seeds");
-  require_usage(!has_seeds || options.simulate || options.lockstep,
+  const bool is_sweep = limits.seeds > 1;
+  require_usage(!is_sweep || options.simulate || options.lockstep,
                 "--seeds needs --simulate or --lockstep");
-  require_usage(!has_seeds || !given.contains("test-count"),
-                "--seeds cannot be combined with --test-count");
-  require_usage(has_seeds || !limits.keep_going, "--keep-going needs --seeds");
-  require_usage(has_seeds || !given.contains("jobs"), "--jobs needs --seeds");
   require_usage(limits.seeds - 1 <= UINT64_MAX - options.seed,
                 "--seed is too high for this many --seeds");
-  require_usage(
-      limits.seeds == 1 || !(options.log_net_send || options.log_net_recv || options.log_stderr),
-      "the --log-... options cannot be combined with --seeds");
-  const SeedTests tests = {finish_options(options, given)};
+  for (const CLI::Option* const option : app.get_options())
+    note_unless(option->get_group() != jepsen_group, app, option->get_name(),
+                "here: it is for Jepsen", options);
+  for (const char* name : {"--keep-going", "--jobs"})
+    note_unless(is_sweep, app, name, "with a single seed", options);
+  for (const char* name : {"--log-stderr", "--log-net-send", "--log-net-recv"})
+    note_unless(!is_sweep, app, name, "with --seeds until a seed fails", options);
+  note_unless(!is_sweep, app, "--test-count", "with --seeds", options);
+  const SeedTests tests = {finish_options(app, options)};
 
   catch_interrupts();
-  if (limits.seeds > 1) return run_seeds(tests, limits, save);
+  if (is_sweep) return run_seeds(tests, limits, arguments->save);
   int status = exit_valid;
-  for (int i = 0; i < test_count && status == exit_valid; ++i, ++options.seed)
-    status = run_and_show(tests.test_for_seed(options.seed), save);
+  for (int i = 0; i < arguments->test_count && status == exit_valid; ++i, ++options.seed)
+    status = run_and_show(tests.test_for_seed(options.seed), arguments->save);
   return status;
 }
 
-int fuzz_command(Arguments args) {
-  TestOptions options;
-  options.workload = "";  // required
-  Strings named = {"default"};
-  int node_count = 0;
-  options.consistency_models.clear();
-  SaveOptions save;
-  SeedLimits limits = {.seeds = 0, .processes = processor_count(), .time_s = 60};
-  Strings faults = fault_names();
-  faults.insert(faults.begin(), "default");
-  std::vector<Flag> shared =
-      test_flags(options, {"workload", "bin", "simulate", "lockstep", "quiescent",
-                           "crash-tolerance", "consistency-models"});
-  shared.back().help +=
-      " (default: read-committed for txn-rw-register and "
-      "strict-serializable for txn-list-append)";
-  Strings others = fault_names();
-  for (const std::string& name : default_fuzz_faults) std::erase(others, name);
-  const std::string nemesis_help =
-      fmt::format("faults to inject (default: {}; this set is named `default`). Also available: {}",
-                  join(default_fuzz_faults, ", "), join(others, ", "));
-  const std::vector<Flag> own = {
-      with_choices({"nemesis", "FAULT,...", &named, nemesis_help}, faults),
-      {"time", "SECONDS", &limits.time_s,
-       "start no test after this time (no limit if only --seeds is given)", 0.001},
-      {"seeds", "N", &limits.seeds, "stop after this many tests", 1},
-      {"seed", "N", &options.seed, "seed of the first test (default: random)", 0, 0x1p63},
-      {"node-count", "N", &node_count, "number of nodes (default: 2 to 5)", 1, 10'000}};
-  const auto given = args.parse({shared, own, common_flags(limits, save)});
-
-  if (!given.contains("seed")) options.seed = std::random_device()() % 1'000'000'000;
-  if (given.contains("seeds") && !given.contains("time")) limits.time_s = 0;
-  if (!given.contains("seeds")) limits.seeds = UINT32_MAX;
+int run_fuzz(const CLI::App& app, const std::shared_ptr<TestArguments>& arguments,
+             const Strings& node_arguments) {
+  TestOptions& options = arguments->options;
+  SeedLimits& limits = arguments->limits;
+  const int node_count = arguments->node_count;
+  if (!is_given(app, "--seed")) options.seed = std::random_device()() % 1'000'000'000;
+  if (is_given(app, "--seeds") && !is_given(app, "--time")) limits.time_s = 0;
+  if (!is_given(app, "--seeds")) limits.seeds = UINT32_MAX;
   if (node_count > 0) options.node_count = node_count;
   options.simulate = options.strict = true;
-  options.node_arguments = args.node_args;
-  options.faults = expand_faults(named, node_count);
-  if (!given.contains("consistency-models"))
+  options.node_arguments = node_arguments;
+  options.faults = expand_faults(arguments->faults, node_count);
+  if (options.consistency_models.empty())
     options.consistency_models = {find_workload(options.workload).default_model};
+  if (!options.crash_tolerance && options.has_fault(FaultSpec::kills))
+    options.crash_tolerance = CrashTolerance::durable;
+  const Test base = finish_options(app, options);
 
   catch_interrupts();
-  return run_seeds(
-      {finish_options(options, given), SearchKind::fuzz, node_count, given.contains("nemesis")},
-      limits, save);
+  return run_seeds({base, SearchKind::fuzz, node_count, is_given(app, "--nemesis")}, limits,
+                   arguments->save);
+}
+
+}  // namespace
+
+RunCommand test_command(CLI::App& app) {
+  const auto arguments = std::make_shared<TestArguments>();
+  add_test_options(app, arguments->options);
+  add_text(app, "--nodes-file", "FILE", arguments->nodes_file,
+           "read the names of the nodes, one per line")
+      ->group("Cluster options");
+  add_number(app, "--test-count", "N", arguments->test_count,
+             "run the test N times; stop at the first run that does not pass", 1);
+  add_number(app, "--seeds", "N", arguments->limits.seeds,
+             "number of seeds to simulate; stops at the first failure", 1);
+  add_switch(app, "--keep-going", arguments->limits.keep_going,
+             "run all --seeds, even if one fails");
+  add_common_options(app, *arguments);
+  for (const char* name : {"--username", "--password", "--ssh-private-key"})
+    app.add_option(name)->type_name("TEXT")->group(jepsen_group);
+  for (const char* name :
+       {"--no-ssh", "--logging-json", "--leave-db-running", "--strict-host-key-checking"})
+    app.add_flag(name)->group(jepsen_group);
+  return std::bind_front(run_test, std::cref(app), arguments);
+}
+
+RunCommand fuzz_command(CLI::App& app) {
+  const auto arguments = std::make_shared<TestArguments>();
+  TestOptions& options = arguments->options;
+  options.workload = "";  // required
+  options.consistency_models.clear();
+  arguments->limits.seeds = 0;
+  arguments->limits.time_s = 60;
+  add_test_options(app, options,
+                   {"--workload", "--bin", "--simulate", "--lockstep", "--env", "--crash-tolerance",
+                    "--quiescent", "--consistency-models"});
+  app.get_option("--consistency-models")
+      ->description(
+          "models that transactions must satisfy (default: read-committed for\ntxn-rw-register, "
+          "strict-serializable for txn-list-append)");
+  Strings faults = fault_names();
+  faults.insert(faults.begin(), "default");
+  add_list(app, "--nemesis", "FAULT", arguments->faults,
+           "faults to inject; `default` stands for\n" + join(default_fuzz_faults, ","))
+      ->check(CLI::IsMember(faults));
+  add_number(app, "--time", "SECONDS", arguments->limits.time_s,
+             "start no test after this time (no limit if only --seeds is given)", 0.001);
+  add_number(app, "--seeds", "N", arguments->limits.seeds, "stop after this many tests", 1);
+  add_number(app, "--seed", "N", options.seed, "seed of the first test (default: random)", 0,
+             INT64_MAX);
+  add_number(app, "--node-count", "N", arguments->node_count, "number of nodes (default: 2 to 5)",
+             1, 10'000);
+  add_common_options(app, *arguments);
+  return std::bind_front(run_fuzz, std::cref(app), arguments);
 }
 
 }  // namespace eddy

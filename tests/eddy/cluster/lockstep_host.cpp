@@ -1,7 +1,6 @@
 #include "tests/eddy/cluster/lockstep_host.hpp"
 
 #include <fmt/format.h>
-#include <poll.h>
 
 #include <utility>
 
@@ -24,24 +23,18 @@ constexpr std::size_t max_step_output_bytes = 1 << 28;
 
 }  // namespace
 
-LockstepHost::LockstepHost(const Options& options, Strings command)
-    : SteppedHost(options), command_(std::move(command)) {
+LockstepHost::LockstepHost(const Options& options, NodeProgram program)
+    : SteppedHost(options), program_(std::move(program)) {
   if (!options.log.directory.empty())
     steps_path_ = fmt::format("{}/{}.steps", options.log.directory, id_);
-  signal(SIGPIPE, SIG_IGN);  // write() reports EPIPE instead
+  program_.variables.push_back(std::string(lockstep::variable) + "=1");
 }
 
 void LockstepHost::start_node(std::uint64_t seed, Time wall_clock_offset) {
-  const Pipe input = make_pipe();
-  const Pipe output = make_pipe();
-  const Pipe log = make_pipe();
-  process_.emplace(command_, StandardStreams{input.read_end, output.write_end, log.write_end},
-                   directory_.path(), std::string(lockstep::variable) + "=1");
-  for (const int fd : {input.read_end, output.write_end, log.write_end}) close(fd);
-  input_fd_ = input.write_end;
-  output_fd_ = output.read_end;
-  log_fd_ = log.read_end;
-  for (const int fd : {input_fd_, output_fd_, log_fd_}) fcntl(fd, F_SETFL, O_NONBLOCK);
+  pipes_.emplace([&](StandardStreams streams) {
+    process_.emplace(program_.command, streams, directory_.path(),
+                     with_variables(fixed_environment(directory_.path()), program_.variables));
+  });
   if (!steps_path_.empty()) steps_ = std::ofstream(steps_path_);
 
   std::vector<Message> messages;
@@ -60,9 +53,7 @@ void LockstepHost::start_node(std::uint64_t seed, Time wall_clock_offset) {
 
 void LockstepHost::end_node() {
   process_.reset();
-  for (int* const fd : {&input_fd_, &output_fd_, &log_fd_})
-    if (*fd >= 0) close(std::exchange(*fd, -1));
-  output_.clear();
+  pipes_.reset();
 }
 
 SteppedHost::Step LockstepHost::handle_message(const Message& message, Time now, Time received) {
@@ -85,56 +76,50 @@ SteppedHost::Step LockstepHost::run_step(const std::string& input) {
 std::string LockstepHost::exchange(std::string_view input, std::string_view expected,
                                    std::vector<Message>& messages) {
   if (steps_.is_open()) steps_ << input;
+  pipes_->queue_input(input);
+  std::string& output = pipes_->output;
   blocked_time_ = Time(0);
   initial_cpu_time_.reset();
   auto next_check = std::chrono::steady_clock::now() + check_interval;
   std::size_t mark = std::string::npos;
-  while (mark == std::string::npos || output_.find('\n', mark) == std::string::npos) {
+  while (mark == std::string::npos || output.find('\n', mark) == std::string::npos) {
     if (std::chrono::steady_clock::now() >= next_check) {
       check_progress(/*is_starting=*/expected == lockstep::ready);
       next_check = std::chrono::steady_clock::now() + check_interval;
     }
-    const std::size_t searched = output_.size();
-    transfer(input);
-    if (mark == std::string::npos) mark = output_.find(lockstep::mark, searched);
+    const std::size_t searched = output.size();
+    transfer();
+    if (mark == std::string::npos) mark = output.find(lockstep::mark, searched);
   }
 
-  const std::size_t end = output_.find('\n', mark);
-  const std::string marked = output_.substr(mark + 1, end - mark - 1);
-  output_.erase(mark, end + 1 - mark);  // an unfinished line before it continues in the next step
-  for (const std::string& line : take_lines(output_)) messages.push_back(parse_output(line));
+  const std::size_t end = output.find('\n', mark);
+  const std::string marked = output.substr(mark + 1, end - mark - 1);
+  output.erase(mark, end + 1 - mark);  // an unfinished line before it continues in the next step
+  for (const std::string& line : take_lines(output)) messages.push_back(parse_output(line));
   if (marked.starts_with(lockstep::broken)) fail_invariant(marked.substr(lockstep::broken.size()));
   if (!marked.starts_with(expected)) parse_output(lockstep::mark + marked);  // fails
   return marked.substr(expected.size());
 }
 
 /// Writes and reads as much as the pipes allow. Waits at most `check_interval` for them.
-void LockstepHost::transfer(std::string_view& input) {
+void LockstepHost::transfer() {
   if (is_interrupted()) throw Interrupted();
-  if (!input.empty()) {
-    const ssize_t count = write(input_fd_, input.data(), input.size());
-    if (count > 0) input.remove_prefix(static_cast<std::size_t>(count));
-    if (count < 0 && errno == EPIPE) input = {};  // its output will show why
-  }
-  pollfd files[] = {
-      {output_fd_, POLLIN, 0}, {log_fd_, POLLIN, 0}, {input.empty() ? -1 : input_fd_, POLLOUT, 0}};
-  poll(files, 3, check_interval / 1ms);
-  if (files[1].revents != 0 && bytes_in(log_fd_) == 0) close(std::exchange(log_fd_, -1));  // EOF
-  if (files[1].revents != 0) read_log();
-  if (files[0].revents != 0 && !read_available(output_fd_, output_))
-    fail_exit(process_->terminate(1s), output_);
-  if (output_.size() > max_step_output_bytes)
-    fail(fmt::format("printed more than {} bytes in one handler", max_step_output_bytes), output_,
+  const std::string& output = pipes_->output;
+  if (!pipes_->transfer(check_interval)) fail_exit(process_->terminate(1s), output);
+  if (!pipes_->log.empty()) log_.write(std::exchange(pipes_->log, {}));
+  if (output.size() > max_step_output_bytes)
+    fail(fmt::format("printed more than {} bytes in one handler", max_step_output_bytes), output,
          FailureKind::flood);
 }
 
 /// Fails the node if its current step has blocked or computed for too long.
 void LockstepHost::check_progress(bool is_starting) {
-  const bool has_output = bytes_in(output_fd_) > 0;
+  const bool has_output = bytes_in(pipes_->ends().output) > 0;
   // A child of the node may keep its output open.
-  if (process_->has_exited() && !has_output) fail_exit(process_->terminate(), output_);
+  if (process_->has_exited() && !has_output) fail_exit(process_->terminate(), pipes_->output);
   const ChildProcess::Activity activity = process_->activity();
-  const bool is_blocked = !activity.is_runnable && !has_output && bytes_in(log_fd_) == 0;
+  const bool is_blocked =
+      !activity.is_runnable && !has_output && bytes_in(pipes_->ends().errors) == 0;
   if (is_blocked) blocked_time_ += check_interval;
   if (!initial_cpu_time_) initial_cpu_time_ = activity.cpu_time;
   if (loop_.on_busy) loop_.on_busy(id_, is_blocked ? "is waiting" : "keeps computing");
@@ -154,9 +139,9 @@ void LockstepHost::check_progress(bool is_starting) {
 }
 
 void LockstepHost::read_log() {
-  std::string text;
-  read_pending(log_fd_, text);
-  log_.write(text);
+  if (!pipes_) return;
+  pipes_->read_log();
+  log_.write(std::exchange(pipes_->log, {}));
 }
 
 }  // namespace eddy

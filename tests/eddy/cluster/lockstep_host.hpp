@@ -22,9 +22,7 @@ namespace eddy {
 /// run the program on that file to repeat what the node did.
 class LockstepHost : public SteppedHost {
  public:
-  /// `command` is the program's absolute path and its arguments.
-  LockstepHost(const Options& options, Strings command);
-  ~LockstepHost() override { LockstepHost::end_node(); }
+  LockstepHost(const Options& options, NodeProgram program);
 
  private:
   void start_node(std::uint64_t seed, Time wall_clock_offset) override;
@@ -36,18 +34,15 @@ class LockstepHost : public SteppedHost {
   Step run_step(const std::string& input);
   std::string exchange(std::string_view input, std::string_view expected,
                        std::vector<Message>& messages);
-  void transfer(std::string_view& input);
+  void transfer();
   void check_progress(bool is_starting);
 
-  Strings command_;
+  NodeProgram program_;
   TemporaryDirectory directory_;
   std::string steps_path_;  ///< empty if the log is not saved
   std::ofstream steps_;
+  std::optional<ChildPipes> pipes_;
   std::optional<ChildProcess> process_;
-  int input_fd_ = -1;
-  int output_fd_ = -1;
-  int log_fd_ = -1;
-  std::string output_;  ///< read, but not handled yet
   bool has_been_ready_ = false;
 
   // How the current step has spent its real time.

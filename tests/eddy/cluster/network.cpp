@@ -106,7 +106,6 @@ void Network::hold_back(const Envelope& envelope) {
   const Time delay = log_uniform(32ms, 4s, random_);
   const bool awaits_request = random_.chance(0.5);
   const Time max_delay = awaits_request ? delay + max_wait_for_request : delay;
-  all_due_by_ = std::max(all_due_by_, loop_.now() + max_delay);
   loop_.after(delay, [=, this] {
     if (!awaits_request) return enqueue(envelope, Time(0));
     const Link link = {envelope.message->src, envelope.message->dest};
@@ -128,7 +127,6 @@ void Network::end_stall() {
 void Network::enqueue(const Envelope& envelope, Time latency) {
   Receiver& receiver = receivers_.at(envelope.message->dest);
   receiver.queue.emplace(std::pair(loop_.now() + latency, next_arrival_++), envelope);
-  all_due_by_ = std::max(all_due_by_, loop_.now() + latency);
   take_next(receiver, /*is_awake=*/false);
 }
 

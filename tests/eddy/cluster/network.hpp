@@ -141,8 +141,6 @@ class Network {
   std::optional<Time> removed_at(const std::string& id) const;
   /// Returns the number of messages in flight to this receiver.
   std::size_t queued_for(const std::string& id) const { return receivers_.at(id).queue.size(); }
-  /// Returns a time by which all messages sent so far are due, except those on stalled links.
-  Time all_due_by() const { return all_due_by_; }
   /// Returns the latency of the last message from this client.
   Time last_latency_of(const std::string& client) const {
     return receivers_.at(client).last_latency;
@@ -216,7 +214,6 @@ class Network {
   std::set<Link> stalled_links_;
   std::vector<Envelope> stalled_;
   std::map<Link, std::vector<Envelope>> awaiting_request_;  ///< see hold_back()
-  Time all_due_by_{0};
   bool is_reseeded_ = false;
   std::uint64_t next_message_id_ = 0;
   std::uint64_t next_arrival_ = 0;

@@ -147,11 +147,11 @@ void NodeHost::fail_exit(int status, const std::string& unfinished_line) {
 }
 
 std::string NodeHost::format_input(const Message& message) {
-  // Some programs need the id, which Maelstrom adds.
-  return fmt::format(R"({{"body":{},"dest":{},"id":{},"src":{}}})"
+  // Some programs rely on Maelstrom's fields, and even on their order.
+  return fmt::format(R"({{"id":{},"src":{},"dest":{},"body":{}}})"
                      "\n",
-                     dump_json(message.body), dump_json(Json(message.dest)), message.id.value_or(0),
-                     dump_json(Json(message.src)));
+                     message.id.value_or(0), dump_json(Json(message.src)),
+                     dump_json(Json(message.dest)), dump_json(message.body));
 }
 
 Message NodeHost::parse_output(const std::string& line) {

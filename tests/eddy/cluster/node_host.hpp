@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "tests/eddy/check/json.hpp"
 #include "tests/eddy/cluster/event_loop.hpp"
@@ -86,6 +87,11 @@ class NodeLog {
   std::string report_place_;
 };
 
+struct NodeProgram {
+  Strings command;         ///< the program's absolute path, and its arguments
+  Strings variables = {};  ///< NAME=VALUE; these override the host's
+};
+
 /// Runs one node.
 class NodeHost {
  public:
@@ -152,8 +158,9 @@ Message parse_output_line(std::string_view line, bool& has_trailing_text);
 using MakeHost =
     std::function<std::unique_ptr<NodeHost>(const std::string& id, NodeHost::OnMessage)>;
 
-/// The wall-clock time at time 0: 2026-01-01T00:00:00Z. Trials must not depend on the real date.
-constexpr Time first_wall_clock = std::chrono::seconds(1767225600);
+/// The wall-clock time at time 0: 2035-01-01T00:00:00Z. Trials must not depend on the real date.
+/// This one is later than any epoch that a program's author chose, and still fits into 31 bits.
+constexpr Time first_wall_clock = std::chrono::seconds(2051222400);
 /// After a restart a node's wall clock may be wrong by this much.
 constexpr Time max_wall_clock_step = std::chrono::seconds(10);
 
@@ -163,6 +170,12 @@ class SkewedClock {
   /// Converts between the event loop's time and the time on this clock.
   Time to_local(Time now) const { return shown_then_ + scaled(now - set_at_, rate_); }
   Time to_global(Time shown) const { return set_at_ + scaled(shown - shown_then_, 1 / rate_); }
+
+  /// Makes the clock count from zero again. Returns the time that it showed.
+  Time restart(Time now) {
+    set_rate(rate_, now);
+    return std::exchange(shown_then_, Time(0));
+  }
 
   /// A rate of 1 is correct.
   void set_rate(double rate, Time now) {

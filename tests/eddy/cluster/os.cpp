@@ -1,5 +1,6 @@
 #include "tests/eddy/cluster/os.hpp"
 
+#include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/resource.h>
 #ifdef __APPLE__
@@ -46,12 +47,10 @@ void kill_group_on_hangup([[maybe_unused]] int read_end) {
 #endif
 }
 
-char** environment() {
-#ifdef __APPLE__
-  return *_NSGetEnviron();
-#else
-  return environ;
-#endif
+Strings assignments(const Environment& environment) {
+  Strings all;
+  for (const auto& [name, value] : environment) all.push_back(name + '=' + value);
+  return all;
 }
 
 std::vector<char*> c_strings(Strings& strings) {
@@ -115,6 +114,11 @@ void adopt_orphans([[maybe_unused]] bool adopts) {
 #ifndef __APPLE__
   prctl(PR_SET_CHILD_SUBREAPER, adopts);
 #endif
+}
+
+void read_pending(int fd, std::string& text) {
+  const std::size_t size = text.size() + static_cast<std::size_t>(bytes_in(fd));
+  while (text.size() < size && read_available(fd, text)) continue;
 }
 
 /// Recursively gives the owner full access to directories. Does not follow symbolic links.
@@ -210,8 +214,38 @@ bool clear_interrupt() {
   return interrupted_at.exchange(0) != 0;
 }
 
-void exec_program(Strings command, StandardStreams streams) {
-  exec_with(c_strings(command).data(), environment(), streams);
+Environment current_environment() {
+#ifdef __APPLE__
+  char** const environ = *_NSGetEnviron();
+#endif
+  Strings variables;
+  for (char** each = environ; *each; ++each) variables.push_back(*each);
+  return with_variables({}, variables);
+}
+
+Environment fixed_environment(const fs::path& directory) {
+  // The JVM and .NET would create files in /tmp that are named after the process id, which traced
+  // nodes in parallel tests share.
+  Environment environment = {{"LANG", "C.UTF-8"},
+                             {"TZ", "UTC"},
+                             {"TMPDIR", directory / ""},
+                             {"DOTNET_EnableDiagnostics", "0"},
+                             {"JAVA_TOOL_OPTIONS", "-XX:+PerfDisableSharedMem"}};
+  for (const auto& [name, value] : current_environment())
+    for (const char* ending : {"PATH", "HOME", "ROOT", "LIB", "LIBS", "USER"})
+      if (name.ends_with(ending)) environment[name] = value;
+  return environment;
+}
+
+Environment with_variables(Environment environment, const Strings& variables) {
+  for (const std::string& text : variables)
+    environment[text.substr(0, text.find('='))] = text.substr(text.find('=') + 1);
+  return environment;
+}
+
+void exec_program(Strings command, StandardStreams streams, const Environment& environment) {
+  Strings variables = assignments(environment);
+  exec_with(c_strings(command).data(), c_strings(variables).data(), streams);
 }
 
 ChildProcess::ChildProcess(const std::function<int()>& main) {
@@ -229,14 +263,11 @@ ChildProcess::ChildProcess(const std::function<int()>& main) {
 }
 
 ChildProcess::ChildProcess(Strings command, StandardStreams streams, const fs::path& directory,
-                           std::string variable) {
+                           const Environment& environment) {
   signal(SIGCHLD, SIG_DFL);
-  std::vector<char*> variables;
-  if (!variable.empty()) variables.push_back(variable.data());
-  for (char** each = environment(); *each; ++each) variables.push_back(*each);
-  variables.push_back(nullptr);
+  Strings variables = assignments(environment);
   const Pipe lifeline = make_pipe();
-  pid_ = spawn(c_strings(command).data(), variables.data(), streams, directory.c_str(),
+  pid_ = spawn(c_strings(command).data(), c_strings(variables).data(), streams, directory.c_str(),
                lifeline.read_end);
   if (pid_ < 0) throw_errno("fork");
   setpgid(pid_, pid_);  // also in the parent, since the child may not have run yet
@@ -357,16 +388,54 @@ int bytes_in(int fd) {
   return count;
 }
 
-void read_pending(int fd, std::string& text) {
-  const std::size_t size = text.size() + static_cast<std::size_t>(bytes_in(fd));
-  while (text.size() < size && read_available(fd, text)) continue;
-}
-
 Strings take_lines(std::string& text) {
   const std::size_t end = text.rfind('\n') + 1;  // 0 if there is none
   Strings lines = split(text.substr(0, end), '\n');
   text.erase(0, end);
   return lines;
+}
+
+ChildPipes::ChildPipes(const std::function<void(StandardStreams)>& start) {
+  signal(SIGPIPE, SIG_IGN);  // write() reports EPIPE instead
+  const Pipe in = make_pipe(), out = make_pipe(), errors = make_pipe();
+  start({in.read_end, out.write_end, errors.write_end});
+  for (const int fd : {in.read_end, out.write_end, errors.write_end}) close(fd);
+  ends_ = {in.write_end, out.read_end, errors.read_end};
+  for (const int fd : {ends_.input, ends_.output, ends_.errors}) fcntl(fd, F_SETFL, O_NONBLOCK);
+}
+
+ChildPipes::~ChildPipes() {
+  close_input();
+  close(ends_.output);
+  close(ends_.errors);
+}
+
+void ChildPipes::write_input() {
+  if (queued_bytes() == 0) return;
+  const ssize_t count = write(ends_.input, input_.data() + written_, queued_bytes());
+  if (count > 0) written_ += static_cast<std::size_t>(count);
+  if (count < 0 && errno == EPIPE) written_ = input_.size();
+  if (written_ >= queued_bytes()) input_.erase(0, std::exchange(written_, 0));
+}
+
+void ChildPipes::close_input() {
+  if (ends_.input >= 0) close(std::exchange(ends_.input, -1));
+}
+
+void ChildPipes::drain() {
+  read_pending(ends_.output, output);
+  read_pending(ends_.errors, log);
+}
+
+bool ChildPipes::transfer(Time timeout) {
+  write_input();
+  pollfd files[] = {{is_output_open_ ? ends_.output : -1, POLLIN, 0},
+                    {is_log_open_ ? ends_.errors : -1, POLLIN, 0},
+                    {queued_bytes() > 0 ? ends_.input : -1, POLLOUT, 0}};
+  poll(files, 3, static_cast<int>(timeout / 1ms));
+  if (files[0].revents != 0) read_output();
+  if (files[1].revents != 0) read_log();
+  return is_output_open_;
 }
 
 TemporaryDirectory::TemporaryDirectory() {

@@ -11,6 +11,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <stdexcept>
@@ -74,10 +75,23 @@ struct StandardStreams {
   int errors;
 };
 
+using Environment = std::map<std::string, std::string>;
+
+Environment current_environment();
+
+/// Returns the environment of a node in virtual time, whose private directory this is. It keeps
+/// only those of eddy's variables that programs need to start, so that a seed gives the same run in
+/// any shell.
+Environment fixed_environment(const fs::path& directory);
+
+/// Sets variables that are given as NAME=VALUE.
+Environment with_variables(Environment environment, const Strings& variables);
+
 /// Replaces a newly forked process with a program, which leads its own process group. The first
 /// word of `command` is the program's path. If it cannot run, writes the reason to `streams.errors`
 /// and exits with status 127.
-[[noreturn]] void exec_program(Strings command, StandardStreams streams);
+[[noreturn]] void exec_program(Strings command, StandardStreams streams,
+                               const Environment& environment = current_environment());
 
 /// A child process. It outlives neither this object nor eddy.
 class ChildProcess {
@@ -85,10 +99,9 @@ class ChildProcess {
   /// Calls `main` in a copy of this process, which exits with the result and runs no destructors.
   /// The copy stays in eddy's process group, so Ctrl-C and Ctrl-Z reach it.
   explicit ChildProcess(const std::function<int()>& main);
-  /// Runs a program in `directory`; see exec_program(). `variable`, if given as NAME=VALUE, is
-  /// added to its environment.
+  /// Runs a program in `directory`; see exec_program().
   ChildProcess(Strings command, StandardStreams streams, const fs::path& directory = ".",
-               std::string variable = "");
+               const Environment& environment = current_environment());
   ~ChildProcess() { terminate(); }
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
@@ -157,12 +170,49 @@ bool read_available(int fd, std::string& text);
 /// Returns the number of unread bytes in a pipe, or 0 if `fd` is negative.
 int bytes_in(int fd);
 
-/// Appends the bytes that are in the pipe now. Returns even if another process keeps the pipe open
-/// or keeps writing to it.
-void read_pending(int fd, std::string& text);
-
 /// Removes the complete lines from text that was read from a pipe, and returns them.
 Strings take_lines(std::string& text);
+
+/// The pipes to a child's standard streams, and the text that passes through them. Only transfer()
+/// blocks.
+class ChildPipes {
+ public:
+  /// Calls `start`, which must start the child with these streams.
+  explicit ChildPipes(const std::function<void(StandardStreams)>& start);
+  ~ChildPipes();
+  ChildPipes(const ChildPipes&) = delete;
+  ChildPipes& operator=(const ChildPipes&) = delete;
+
+  /// Returns eddy's ends of the pipes.
+  const StandardStreams& ends() const { return ends_; }
+
+  void queue_input(std::string_view text) { input_ += text; }
+  std::size_t queued_bytes() const { return input_.size() - written_; }
+  /// Writes as much of the queue as fits. Discards it if the child has closed its input.
+  void write_input();
+  void close_input();
+
+  /// Each reads once, and returns false at end of file.
+  bool read_output() { return is_output_open_ = read_available(ends_.output, output); }
+  bool read_log() { return is_log_open_ = read_available(ends_.errors, log); }
+  /// Reads what is in the pipes now. Returns even if a grandchild keeps writing to them.
+  void drain();
+
+  /// Writes and reads what it can, after waiting up to `timeout`. Returns false at the output's
+  /// end.
+  bool transfer(Time timeout);
+
+  // The text that has been read. The caller removes what it has handled.
+  std::string output;
+  std::string log;
+
+ private:
+  StandardStreams ends_ = {};
+  std::string input_;
+  std::size_t written_ = 0;  ///< bytes of input_
+  bool is_output_open_ = true;
+  bool is_log_open_ = true;
+};
 
 // Directories
 

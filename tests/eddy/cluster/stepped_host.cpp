@@ -18,9 +18,10 @@ constexpr int max_rapid_timers = 100;
 void SteppedHost::start() {
   const Time step = has_started_ ? random_.between(-max_wall_clock_step, max_wall_clock_step) : 0s;
   has_started_ = true;
-  start_node(random_.next(), first_wall_clock + step);
+  wall_clock_offset_ += clock_.restart(loop_.now());  // like Node::now() in a new process
+  start_node(random_.next(), wall_clock_offset_ + step);
   is_alive_ = true;
-  last_step_ = clock_.to_local(loop_.now());
+  last_step_ = Time(0);
 }
 
 void SteppedHost::kill() {
@@ -33,8 +34,9 @@ void SteppedHost::kill() {
 }
 
 void SteppedHost::pause() {
-  if (!is_alive_) return;
+  if (!is_alive_ || paused_) return;
   paused_ = true;
+  last_step_ = step_time();  // an idle process polls its input
   set_alarm();
 }
 

@@ -79,6 +79,7 @@ class SteppedHost : public NodeHost {
   int rapid_timers_ = 0;  ///< steps in a row whose timers were due within timer_resolution
   TimerId alarm_ = {};    ///< for the node's next timer
   SkewedClock clock_;
+  Time wall_clock_offset_ = first_wall_clock;
 };
 
 }  // namespace eddy

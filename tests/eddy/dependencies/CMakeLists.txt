@@ -2,6 +2,10 @@
 set_directory_properties(PROPERTIES COMPILE_OPTIONS "" LINK_OPTIONS "")
 set(CMAKE_UNITY_BUILD OFF)
 
+FetchContent_Declare(CLI11
+  URL https://github.com/CLIUtils/CLI11/archive/refs/tags/v2.5.0.tar.gz
+  URL_HASH SHA256=17e02b4cddc2fa348e5dbdbb582c59a3486fa2b2433e70a0c3bacb871334fd55
+  FIND_PACKAGE_ARGS 2.1 GLOBAL)
 FetchContent_Declare(fmt
   URL https://github.com/fmtlib/fmt/releases/download/10.2.1/fmt-10.2.1.zip
   URL_HASH SHA256=312151a2d13c8327f5c9c586ac6cf7cddc1658e8f53edae0ec56509c8fa516c9
@@ -14,7 +18,7 @@ FetchContent_Declare(ZLIB
 if(NOT APPLE)  # every Mac has zlib
   set(ZLIB_USE_STATIC_LIBS ${GLOMERS_STATIC})
 endif()
-FetchContent_MakeAvailable(fmt ZLIB)
+FetchContent_MakeAvailable(CLI11 fmt ZLIB)
 if(NOT TARGET ZLIB::ZLIB)  # downloaded: its own build does not define this target
   target_include_directories(zlibstatic SYSTEM INTERFACE ${zlib_SOURCE_DIR} ${zlib_BINARY_DIR})
   add_library(ZLIB::ZLIB ALIAS zlibstatic)

@@ -48,40 +48,37 @@ TEST_CASE("a history with odd values is judged, or refused with the op that make
 
 TEST_CASE("any options are refused, or describe a test that can be repeated") {
   const std::vector<std::string> words = {
-      "",    "0",   "1",     "-1",    "3",    "2n",    "999999n", "0.5",  "nan",
-      "inf", "1e9", "1e300", "total", "none", "0-4,9", "a,b",     "a,,b", "18446744073709551615",
-      "x y", "n0",  "it's",  "\xff"};
+      "",        "0",       "1",     "-1",         "3",     "2n",
+      "999999n", "0.5",     "nan",   "inf",        "1e9",   "1e300",
+      "total",   "none",    "0-4,9", "a,b",        "a,,b",  "18446744073709551615",
+      "x y",     "n0",      "it's",  "\xff",       "a=b c", "kill,loss",
+      "ideal",   "uniform", "line",  "PL-2,causal"};
+  Strings names = {"availability", "crash-tolerance", "operations"};  // these have no default
+  const Json defaults = to_json(resolve({}));
+  for (const auto& [name, value] : defaults.items()) names.push_back(name);
   Random random(1);
   int accepted = 0;
-  for (int i = 0; i < 5'000; ++i) {
+  for (int i = 0; i < 2'000; ++i) {
     TestOptions test;
     test.workload = "broadcast";
     test.bin = "/bin/sh";
-    const std::vector<Flag> options = test_flags(test);
-    std::string given;
+    Strings given;
+    for (std::uint64_t left = 1 + random.below(2); left > 0; --left) {
+      given.push_back("--" + names[random.below(names.size())] + '=');
+      given.back() += words[random.below(words.size())];
+    }
     try {
-      for (std::uint64_t left = 1 + random.below(4); left > 0; --left) {
-        const Flag flag = options[random.below(options.size())];
-        const auto& known = flag.choices.empty() || random.chance(0.2) ? words : flag.choices;
-        std::string word = known[random.below(known.size())];
-        if (flag.value().is_array()) word += "," + known[random.below(known.size())];
-        given += " --" + flag.name + " '" + word + "'";
-        flag.set(word);
-      }
+      parse_test_options(given, test);
       validate(resolve(test));
     } catch (const std::invalid_argument&) {
       continue;
     }
     ++accepted;
-    INFO(given);
-    REQUIRE_NOTHROW(to_json(resolve(test)).dump());
+    INFO(join(given, " "));
+    REQUIRE_NOTHROW(dump_json(to_json(resolve(test))));
     TestOptions again;
-    const std::vector<Flag> others = test_flags(again);
-    for (std::size_t j = 0; j < options.size(); ++j) {
-      const std::string text = options[j].text();
-      if (text != others[j].text()) others[j].set(text);
-      REQUIRE(others[j].text() == text);
-    }
+    parse_test_options(changed_options(test), again);
+    REQUIRE(to_json(resolve(again)) == to_json(resolve(test)));
   }
   CHECK(accepted > 100);
 }

@@ -85,7 +85,7 @@ Hunt parse(const std::string& scenario) {
     else if (name == "deviations")
       hunt.deviations = std::stoul(word);
     else
-      for (const eddy::Flag& flag : eddy::test_flags(hunt.test, {name})) flag.set(word);
+      eddy::parse_test_options({"--" + name, word}, hunt.test);
   }
   choose_node(hunt.test);
   return hunt;
@@ -148,7 +148,8 @@ bool print_table(const std::vector<Row>& rows) {
         // In a process of its own, as chosen() asks only once which mutant runs.
         const eddy::JobResult result = eddy::run_job([&] {
           setenv("GLOMERS_MUTANT", rows[i].mutant.c_str(), 1);
-          const Hunt hunt = parse(rows[i].scenario.words);
+          Hunt hunt = parse(rows[i].scenario.words);
+          hunt.test.variables = {"GLOMERS_MUTANT=" + rows[i].mutant};
           return hunt.script.empty() ? sweep(hunt) : explore(hunt);
         });
         return result.error.empty() ? result.value : Json(result.error);

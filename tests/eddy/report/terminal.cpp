@@ -47,9 +47,20 @@ std::string note_lines(const Notes& notes) {
   return text;
 }
 
+std::string checked_line(const Test& test) {
+  Strings items;
+  if (test.spec->has_transactions) items = test.options.consistency_models;
+  items.push_back(test.options.strict ? "strict mode" : "the workload's rules");
+  if (test.options.quiescent && test.options.simulate) items.push_back("quiescence");
+  const std::string tolerance =
+      test.tolerance ? crash_tolerance_names[static_cast<std::size_t>(*test.tolerance)]
+                     : "not checked";
+  return labeled_line("checked", "{}; crash tolerance: {}", join(items, ", "), tolerance);
+}
+
 std::string format_trial(const Trial& trial) {
   const TrialResult& result = trial.result;
-  if (!result.passed()) return verdict_lines(result);  // the metrics are in the report
+  if (!result.passed()) return verdict_lines(result) + checked_line(trial.test);
   const Traffic& traffic = trial.traffic;
   std::string lines;
   if (const double target = trial.test.options.rate; target > 0)
@@ -59,7 +70,7 @@ std::string format_trial(const Trial& trial) {
                         traffic.messages_per_operation());
   lines += labeled_line("bytes", "{} between servers, {:.0f} per operation", traffic.server_bytes,
                         traffic.bytes_per_operation());
-  return verdict_lines(result) + metric_lines(result, lines);
+  return verdict_lines(result) + metric_lines(result, lines) + checked_line(trial.test);
 }
 
 std::string format_summary(const TrialResult& result) {

@@ -22,6 +22,8 @@ std::string labeled_line(const std::string& label,
   return labeled_line(label, fmt::format(format, first, rest...));
 }
 std::string note_lines(const Notes& notes);
+/// Returns a line with the guarantees that the test checks.
+std::string checked_line(const Test& test);
 
 /// Returns the verdict, its explanations, the notes and, if the trial passed, its metrics.
 std::string format_trial(const Trial& trial);

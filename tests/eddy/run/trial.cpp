@@ -102,6 +102,10 @@ void add_notes_on_trial(const Trial& trial, HistoryResult& results) {
     if (stats.ok == 0 && stats.rejected > 0)
       notes["rejected " + f] = fmt::format("no `{}` succeeded: the nodes rejected {} of {}", f,
                                            stats.rejected, stats.count());
+  if (!results.passed() && trial.test.tolerance == CrashTolerance::durable &&
+      trial.test.options.has_fault(FaultSpec::kills))
+    notes["weaker-tolerances"] =
+        "if a crash may lose acknowledged data, pass --crash-tolerance survivors or none";
   if (trial.was_busy())
     notes["was-busy"] = fmt::format("the machine was busy: latencies may be up to {} ms too high",
                                     std::lround(glomers::to_ms(trial.max_timer_delay)));

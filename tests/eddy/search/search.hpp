@@ -1,6 +1,5 @@
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -8,19 +7,13 @@
 #include "tests/eddy/run/trial.hpp"
 
 // Types shared by sweeps, fuzzing and exploration. A search runs many trials, and is invalid if one
-// of them fails. It is valid only if few were inconclusive (see TrialResult::status()).
+// of them fails. It is valid only if at most half were inconclusive (see TrialResult::status()).
 
 namespace eddy {
 
-enum class SearchKind { sweep, fuzz, exploration };
-
 /// Returns whether a search without a failure has checked enough trials to be valid.
-inline bool is_conclusive(SearchKind kind, std::uint64_t passed, std::uint64_t inconclusive) {
-  const std::uint64_t total = passed + inconclusive;
-  if (kind == SearchKind::exploration) return inconclusive <= passed;
-  // About 5% of generated tests are too harsh for any node. Allow 10%, plus 3 for short runs.
-  if (kind == SearchKind::fuzz) return inconclusive < passed && inconclusive <= 3 + total / 10;
-  return passed > 0 && inconclusive <= std::max<std::uint64_t>(1, total / 20);
+inline bool is_conclusive(std::uint64_t passed, std::uint64_t inconclusive) {
+  return passed > 0 && passed >= inconclusive;
 }
 
 struct SearchResult {

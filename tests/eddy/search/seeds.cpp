@@ -17,21 +17,16 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeedSearchResult, notes, passed, inconclusive
 
 namespace {
 
-/// One in this many tests of fuzzing has a full recovery, for bugs that need an idle cluster.
-constexpr std::uint64_t full_recovery_interval = 8;
-
 /// Thrown to stop the tests that are still running at the end of the overtime.
 struct OutOfTime {};
 
-Trial run_with_progress(const Test& test, const OnProgress& on_progress,
-                        bool ends_recovery_early = false) {
+Trial run_with_progress(const Test& test, const OnProgress& on_progress) {
   const auto slow_after = std::chrono::steady_clock::now() + 2s;
   const std::string prefix = fmt::format("seed {}: ", test.options.seed);
   TrialHooks hooks;
   hooks.on_progress = [&](const std::string& line) {
     if (std::chrono::steady_clock::now() >= slow_after) on_progress(prefix + line);
   };
-  hooks.ends_recovery_early = ends_recovery_early;
   Trial trial;
   run_trial(test, hooks, trial);
   return trial;
@@ -74,20 +69,14 @@ void conclude(const SeedTests& tests, const SeedLimits& limits, SeedSearchResult
   note_idle_faults(notes_faults ? tests.base.options.possible_faults() : FaultKinds(),
                    results.faults, results.notes);
 
-  const bool is_enough = is_conclusive(tests.kind, results.passed, results.inconclusive.size());
-  if (is_sweep && !is_enough && results.failed.empty() && !results.interrupted) {
-    for (const std::uint64_t seed : results.inconclusive)
-      results.failed[seed] =
-          "inconclusive: too few operations succeeded in more than 5% of the seeds. Use more "
-          "clients (--concurrency 20n), shorter faults (--nemesis-interval), or a longer test.";
-    results.inconclusive.clear();
-  }
   if (!results.failed.empty()) {
     results.verdict = Verdict::invalid;
     return;
   }
-  if (!is_enough)
-    results.why_unknown = "too many tests were inconclusive. Choose fewer faults with --nemesis";
+  if (!is_conclusive(results.passed, results.inconclusive.size()))
+    results.why_unknown = fmt::format(
+        "too many tests were inconclusive. Choose fewer faults{}",
+        is_sweep ? ", shorter ones (--nemesis-interval), or more clients (--concurrency 20n)" : "");
   else if (tests.needs_faults && results.faults.empty())
     results.why_unknown = fmt::format(
         "inconclusive, because --nemesis {} had no effect on these nodes. Choose other faults",
@@ -140,12 +129,6 @@ SeedSearchResult search_seeds(const SeedTests& tests, const SeedLimits& limits,
   const auto job = [&](std::uint64_t i) {
     if (i >= limits.processes && is_past(limits.time_s)) return Json();
     const Test test = tests.test_for_seed(first_seed + i);
-    // Heartbeats make even an idle cluster slow to trace, so try a short recovery first.
-    if (tests.kind == SearchKind::fuzz && test.hosting == Hosting::traced &&
-        test.spec->has_fresh_reads && i % full_recovery_interval != 0) {
-      const Trial trial = run_with_progress(test, on_progress, /*ends_recovery_early=*/true);
-      if (trial.result.passed()) return Json(summarize(trial));
-    }
     return Json(summarize(run_with_progress(test, on_progress)));
   };
   const auto on_result = [&](std::uint64_t i, const JobResult& result) {
@@ -211,6 +194,8 @@ Test SeedTests::test_for_seed(std::uint64_t seed) const {
   if (base.spec->has_topology) test.topology = one_of({"grid", "line", "tree", "total"}, random);
   if (base.spec->has_keys) test.key_count = one_of({1, 3, 10}, random);
   if (base.spec->has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
+  // Maelstrom sends `topology` once its slowest node has started.
+  if (base.spec->has_topology) test.setup_delay_ms = one_of({0, 0, 0, 200, 2000}, random);
   return resolve(test);
 }
 

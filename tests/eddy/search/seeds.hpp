@@ -13,6 +13,8 @@
 
 namespace eddy {
 
+enum class SearchKind { sweep, fuzz };
+
 /// The tests of a sweep or of fuzzing.
 struct SeedTests {
   /// Holds the first seed. Fuzzing uses its workload and program, and chooses among its faults.
@@ -46,8 +48,7 @@ struct SeedSearchResult : SearchResult {
   std::uint64_t operation_count = 0;
 };
 
-/// Runs the tests of consecutive seeds in parallel, in virtual time. If a sweep has too many
-/// inconclusive seeds, they count as failed, because the user chose the test and can improve it.
+/// Runs the tests of consecutive seeds in parallel, in virtual time.
 /// A forked process also calls `on_progress` while it runs a slow test.
 SeedSearchResult search_seeds(
     const SeedTests& tests, const SeedLimits& limits,

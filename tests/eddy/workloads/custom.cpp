@@ -1,12 +1,10 @@
 // Custom workloads: a program in any language prints requests and checks histories.
 
 #include <fmt/format.h>
-#include <poll.h>
 
 #include <algorithm>
 #include <charconv>
 #include <chrono>
-#include <cstdio>
 #include <cstring>
 #include <filesystem>
 #include <iostream>
@@ -18,29 +16,6 @@
 namespace eddy {
 namespace {
 
-using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
-
-/// Returns an anonymous file that contains the text, positioned at its start.
-File temporary_file(const std::string& text) {
-  File file(std::tmpfile(), std::fclose);
-  if (!file || std::fwrite(text.data(), 1, text.size(), file.get()) < text.size() ||
-      std::fflush(file.get()) != 0)
-    throw_errno("cannot write a temporary file");
-  lseek(fileno(file.get()), 0, SEEK_SET);
-  return file;
-}
-
-/// A pipe from a program, and the text that has been read from it.
-struct ProgramOutput {
-  ~ProgramOutput() {
-    close(pipe.read_end);
-    close(pipe.write_end);
-  }
-
-  Pipe pipe = make_pipe();
-  std::string text;
-};
-
 /// Runs a command with `input` as its standard input, and calls `on_line` for each line of its
 /// output that is not blank. Kills the program and its children once it exits or `on_line` returns
 /// false. Returns "" on success, or else the cause followed by the tail of its standard error.
@@ -49,31 +24,30 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
   constexpr std::size_t max_line_bytes = 1 << 20;
   constexpr std::size_t max_log_bytes = 2000;
   constexpr Time max_silent_wait = 3s;
-  // A pipe could block: the program may write before it has read everything, or read nothing.
-  const File in = temporary_file(input);
-  ProgramOutput out, log;
-  ChildProcess program(command, {fileno(in.get()), out.pipe.write_end, log.pipe.write_end});
+  std::optional<ChildProcess> program;
+  ChildPipes pipes([&](StandardStreams streams) { program.emplace(command, streams); });
+  pipes.queue_input(input);
+  std::string& log = pipes.log;
   const std::string name = fmt::format("`{}`", join(command, " "));
   const auto failure = [&](const std::string& cause) {
-    while (log.text.ends_with('\n')) log.text.pop_back();
-    return fmt::format("{} {}{}{}", name, cause, log.text.empty() ? "" : ":\n", log.text);
+    while (log.ends_with('\n')) log.pop_back();
+    return fmt::format("{} {}{}{}", name, cause, log.empty() ? "" : ":\n", log);
   };
 
   const auto started = std::chrono::steady_clock::now();
   bool has_reported_wait = false;
   for (bool has_exited = false; !has_exited;) {
+    if (pipes.queued_bytes() == 0) pipes.close_input();
+    pipes.transfer(2ms);
     // End of file does not signal the exit: the program's children may keep the pipes open.
-    pollfd outputs[] = {{out.pipe.read_end, POLLIN, 0}, {log.pipe.read_end, POLLIN, 0}};
-    poll(outputs, 2, 2);
-    has_exited = program.has_exited();
+    has_exited = program->has_exited();
     if (is_interrupted()) throw Interrupted();
-    read_pending(log.pipe.read_end, log.text);
-    log.text.erase(0, log.text.size() - std::min(log.text.size(), max_log_bytes));
-    read_pending(out.pipe.read_end, out.text);
-    if (has_exited) out.text += '\n';
-    for (const std::string& line : take_lines(out.text))
+    if (has_exited) pipes.drain();
+    log.erase(0, log.size() - std::min(log.size(), max_log_bytes));
+    if (has_exited) pipes.output += '\n';
+    for (const std::string& line : take_lines(pipes.output))
       if (!trim(line).empty() && !on_line(line)) return "";
-    if (out.text.size() > max_line_bytes) return failure("printed a line longer than 1 MiB");
+    if (pipes.output.size() > max_line_bytes) return failure("printed a line longer than 1 MiB");
 
     const Time waited = std::chrono::steady_clock::now() - started;
     if (has_exited || waited < max_silent_wait) continue;
@@ -82,7 +56,7 @@ std::string read_lines_from(const Strings& command, const std::string& input, Ti
       std::cerr << fmt::format("waiting up to {} s for {} to finish\n", time_limit / 1s, name);
     has_reported_wait = true;
   }
-  const int status = program.terminate();
+  const int status = program->terminate();
   if (WIFSIGNALED(status))
     return failure(std::string("was ended by a signal: ") + strsignal(WTERMSIG(status)));
   if (status == 0) return "";

@@ -187,7 +187,6 @@ ScriptGenerator lin_kv_script() {
 WorkloadSpec lin_kv_workload() {
   return {.checker = find_checker("lin-kv"),
           .make = make_lin_kv,
-          .has_fresh_reads = true,
           .script_generator = lin_kv_script(),
           .script_ends_with_read = true};
 }

@@ -40,7 +40,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
   CommandLine eddy;
   const std::pair<std::string, const char*> cases[] = {
       {"", "no command given"},
-      {"tets -w echo", "there is no command 'tets'"},
+      {"tets -w echo", "tets"},
       {"test", "lin-kv needs two clients"},
       {"test -w ecko --simulate", "ecko"},
       {"test -w ./bank.py --simulate", "no workload './bank.py' and no such file"},
@@ -51,22 +51,13 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w echo --seeds 5 --bin broken_node", "--simulate"},
       {simulated + "-w echo --time-limt 5", "there is no option --time-limt"},
       {"suite -- --acks local", "takes no arguments after --"},
-      {"explore --lockstep -w echo --schedule regular --deviations 3", "cannot be combined with"},
       {"test -w echo --bin 'python3 x.py'", "put the node's arguments after --"},
       {simulated + "-w echo --rate inf", "--rate"},
-      {simulated + "-w echo --test-count 0", "must be from 1 to"},
+      {simulated + "-w echo --test-count 0", "not in range"},
       {simulated + "-w echo --store ''", "--store: must not be empty"},
-      {simulated + "-w kafka --key-count 100000000", "must be from 1 to"},
-      {simulated + "-w echo --nemesis loss,pause,loss", "loss"},
-      {simulated + "-w echo --p-loss 0.1", "--p-loss needs --nemesis loss"},
-      {simulated + "-w echo --p-duplicate 0.9 --nemesis loss",
-       "--p-duplicate needs --nemesis duplicate"},
-      {simulated + "-w echo --p-loss 0 --nemesis loss", "must be from 1e-06 to 1"},
-      {simulated + "-w echo --nemesis crash-stop", "--nemesis crash-stop cannot take effect"},
-      {simulated + "-w echo --nemesis one-way", "--nemesis one-way cannot take effect"},
-      {"explore --lockstep -w echo --node-count 1 --nemesis partition",
-       "--nemesis partition cannot take effect"},
-      {"explore --lockstep -w echo --operations 2 --script 'n0 echo 1'", "cannot be combined with"},
+      {simulated + "-w kafka --key-count 100000000", "not in range"},
+      {simulated + "-w echo --p-loss 0 --nemesis loss", "not in range"},
+      {simulated + "-w echo --env NAME", "NAME=VALUE"},
       {simulated + "-w echo --operations 5,5", "--operations"},
       {simulated + "-w echo --consistency-models PRAM", "PRAM"},
       {simulated + "-w echo -- --bug no-such-bug", "no-such-bug"},
@@ -79,9 +70,10 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
   }
   CHECK(eddy.run("--help") == 0);
   CHECK(eddy.run("test --help") == 0);
-  CHECK(contains(eddy.output(), "Network and fault options:\n  --latency MS\n"));
+  CHECK(contains(eddy.output(), "Network and fault options:"));
   CHECK(eddy.run("check --help") == 0);
-  CHECK(contains(eddy.output(), "--consistency-models MODEL,...\n"));  // the default varies
+  CHECK(contains(eddy.output(), "--consistency-models MODEL,..."));
+  CHECK_FALSE(contains(eddy.output(), "--latency"));
 }
 
 TEST_CASE("the last value of an option counts, and lists grow") {
@@ -172,6 +164,38 @@ TEST_CASE("options of Maelstrom that have no effect get a note, and leave the ve
   CHECK(contains(eddy.output(), "--nemesis services, loss did nothing"));
   CHECK(eddy.run(simulated + "-w echo --node-count 2 --nemesis skew,loss --seeds 2") == 0);
   CHECK(contains(eddy.output(), "--nemesis loss did nothing: no node or message"));
+}
+
+TEST_CASE("eddy's own options also get a note if they have no effect") {
+  CommandLine eddy;
+  const auto check_note = [&](const std::string& command, const std::string& option) {
+    const int status = eddy.run(command + option);
+    INFO(option << ": " << eddy.output());
+    CHECK(status == 0);
+    CHECK(contains(eddy.output(), "note        " + option.substr(0, option.find(' '))));
+  };
+  for (const char* option :
+       {"--delivery ideal --latency 0", "--p-loss 0.1", "--p-duplicate 0.9", "--jobs 1",
+        "--keep-going", "--test-count 2 --seeds 2", "--log-stderr --seeds 2",
+        "--nemesis crash-stop,one-way,stall,hold,duplicate",
+        "--nemesis crash-stop,one-way,stall,hold,duplicate,partition --targeted"})
+    check_note(simulated + "-w echo ", option);
+  for (const char* option :
+       {"--nemesis partition,crash-stop", "--operations 2 --script 'n0 echo 1'",
+        "--deviations 3 --schedule regular"})
+    check_note("explore --lockstep -w echo --node-count 1 ", option);
+  check_note("fuzz --lockstep -w echo --node-count 1 --seed 1 --seeds 5 ",
+             "--nemesis partition,skew");
+  check_note(processes + "-w echo --node-count 1 ", "--lateness 5");
+}
+
+TEST_CASE("an option takes one word, and the node gets the others unchanged") {
+  CommandLine eddy;
+  REQUIRE(eddy.run(
+              "test --lockstep --nemesis skew one -n a [2,3] --env A=1,2 fuzz -w echo -- ''") == 0);
+  const Json options = latest_results(eddy)["options"];
+  CHECK(options["node-arguments"] == Json({"one", "[2,3]", "fuzz", ""}));
+  CHECK(options["env"] == Json::array({"A=1,2"}));
 }
 
 TEST_CASE("Fly.io's command for 6c, as copied, injects no partition") {

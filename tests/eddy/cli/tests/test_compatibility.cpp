@@ -66,6 +66,7 @@ const std::vector<Stranger>& strangers() {
        echo_test + "--strict",
        invalid,
        {"spoofed-senders (2 total): n0 sent a message with a spoofed `src`"}},
+      {"field_order.sh", echo_test, valid},
       {"no_first_line", echo_test, valid},
       {"windows_line_ends.py", echo_test, refused, {"Windows line endings: sed -i"}},
       {"no_interpreter.py", echo_test, failed, {"is its #! line wrong"}},

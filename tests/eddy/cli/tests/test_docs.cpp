@@ -63,7 +63,7 @@ TEST_CASE("Maelstrom's options work, do nothing and say so, or are refused") {
     CHECK(eddy.run(test + options) == 0);
     CHECK(contains(eddy.output(), "does nothing here"));
     eddy.run("test --help");
-    CHECK(contains(eddy.output(), "  " + options.substr(0, options.find(' '))));
+    CHECK(contains(eddy.output(), " " + options.substr(0, options.find(' '))));
   }
   for (const std::string unsupported :
        {"serve", "demo", "doc", "test -w txn-rw-register --consistency-models linearizable"}) {

@@ -4,7 +4,6 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/traced/traced_loop.hpp"
-#include "tests/eddy/search/seeds.hpp"
 
 using namespace eddy;
 
@@ -68,18 +67,35 @@ TEST_CASE("fuzz does not count faults without effect as covered") {
   CHECK(contains(eddy.output(), "slow, services, pause"));
 }
 
-TEST_CASE("fuzz tolerates only a few inconclusive tests") {
-  CHECK(is_conclusive(SearchKind::fuzz, 7, 3));
-  CHECK(is_conclusive(SearchKind::fuzz, 900, 100));
-  CHECK_FALSE(is_conclusive(SearchKind::fuzz, 0, 1));
-  CHECK_FALSE(is_conclusive(SearchKind::fuzz, 80, 20));
+TEST_CASE("with crashes, fuzz checks durability unless it is told otherwise, and says so") {
+  CommandLine eddy;
+  const std::string fuzz =
+      "fuzz --lockstep -w txn-rw-register --bin careless_node --node-count 1 --nemesis kill --seed "
+      "1 --seeds 20 --jobs 1 --no-shrink ";
+  CHECK(eddy.run(fuzz) == 1);
+  INFO(eddy.output());
+  CHECK(contains(eddy.output(), "why         lost"));
+  CHECK(contains(eddy.output(), "read-committed, strict mode; crash tolerance: durable"));
+  CHECK(contains(eddy.output(), "--crash-tolerance survivors or none"));
+  CHECK(eddy.run(eddy.again() + " --no-shrink") == 1);
+  CHECK(eddy.run(fuzz + "--crash-tolerance none") == 0);
+  CHECK(contains(eddy.output(), "crash tolerance: none"));
+}
+
+TEST_CASE("fuzz varies the time from init to topology") {
+  CommandLine eddy;
+  const std::string node =
+      " --lockstep -w broadcast --node-count 1 --seed 1 --bin careless_node early-timer";
+  CHECK(eddy.run("test" + node) == 0);
+  CHECK(eddy.run("fuzz --seeds 30" + node) == 1);
+  CHECK(contains(eddy.again(), "--setup-delay "));
+  CHECK(eddy.run(eddy.again()) == 255);
 }
 
 TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {
   CommandLine eddy;
   CHECK(eddy.run("fuzz --lockstep -w echo --seed 1 --time 0.05") == 0);
   CHECK(eddy.run("test -w echo --lockstep --time-limit 1 --seeds 2 --jobs 1") == 0);
-  CHECK(eddy.run("test -w echo --lockstep --jobs 1") == 254);
 }
 
 TEST_CASE("a strict test does not pass nodes that stop replying, or ids that a crash repeats") {
@@ -108,10 +124,10 @@ TEST_CASE("a strict test does not pass nodes that stop replying, or ids that a c
   CHECK(contains(eddy.output(), "was generated"));
 }
 
-TEST_CASE("faults that could not take effect are refused") {
+TEST_CASE("faults that could not take effect do not make a search pass") {
   CommandLine eddy;
   CHECK(eddy.run("fuzz --lockstep -w echo --seeds 1 --node-count 1") == 0);
-  CHECK(eddy.run("fuzz --lockstep -w echo --seeds 1 --node-count 1 --nemesis partition") == 254);
+  CHECK(eddy.run("fuzz --lockstep -w echo --seeds 1 --node-count 1 --nemesis partition") == 2);
   CHECK(eddy.run("explore --lockstep -w echo --script 'n0 echo 1; wait 5000; n0 echo 2'") == 254);
   CHECK(contains(eddy.output(), "longer --window"));
   CHECK(eddy.run("explore --lockstep -w echo --long-fault 1.5") ==

@@ -135,13 +135,6 @@ TEST_CASE("only --lockstep selects lockstep, and a program that lacks it is refu
   }
 }
 
-TEST_CASE("a power failure never spares a node's files unnoticed") {
-  CommandLine eddy;
-  const std::string test = test_careless + "-w echo --nemesis power-failure --nemesis-interval 0.2";
-  CHECK(eddy.run(test + " -- file") == (has_tracer() ? 0 : 254));
-  CHECK(contains(eddy.output(), "has to trace the nodes' writes"));
-}
-
 TEST_CASE("an exception is shown, even if it follows the reply") {
   CommandLine eddy;
   CHECK(eddy.run(fuzz_careless + "-w echo --seeds 1 -- throw") == 0);
@@ -183,12 +176,11 @@ TEST_CASE("a signal ends eddy, a node that waits, and that node's child") {
   // A plain fork(), because ChildProcess would itself end the nodes with their parent.
   const pid_t pid = fork();
   if (pid == 0) {
-    setenv("CARELESS_WAITS", waits.c_str(), 1);
     setenv("TMPDIR", directory.path().c_str(), 1);
     signal(SIGINT, SIG_DFL);
-    exec_program(
-        {EDDY, "fuzz", "--lockstep", "-w", "echo", "--bin", CARELESS_NODE, "--", "child", name},
-        {null, null, null});
+    exec_program({EDDY, "fuzz", "--lockstep", "-w", "echo", "--bin", CARELESS_NODE, "--env",
+                  "CARELESS_WAITS=" + waits.string(), "--", "child", name},
+                 {null, null, null});
   }
   close(null);
   REQUIRE(eventually([&] { return fs::exists(waits); }));

@@ -26,11 +26,6 @@ std::string error_of(const TestOptions& options) {
   return "";
 }
 
-void parse_options(const Strings& words, TestOptions& options) {
-  Strings operands;
-  parse_flags(words, test_flags(options), operands);
-}
-
 }  // namespace
 
 TEST_CASE("invalid options are refused with the reason") {
@@ -57,33 +52,39 @@ TEST_CASE("invalid options are refused with the reason") {
 
 TEST_CASE("the numbers of operations are written as ranges") {
   TestOptions options;
-  options.selected_operations = {0, 1, 2, 3, 4, 9, 17, 18};
-  const Flag flag = test_flags(options, {"operations"}).at(0);
-  CHECK(flag.text() == "0-4,9,17-18");
-  for (const char* text : {"0-4,9,17-18", "7", "none"}) {
-    flag.set(text);
-    CHECK(flag.text() == text);
+  for (const std::string text : {"7", "none", "0-2,9,17-18"}) {
+    parse_test_options({"--operations", text}, options);
+    CHECK(changed_options(options) == Strings{"--operations", text});
   }
+  CHECK(options.selected_operations == OperationNumbers{0, 1, 2, 9, 17, 18});
   for (const char* text : {"", "1,", "-", "1-", "a", "1.5", "2-1", "3,3", "1 2", "999999999999"})
-    CHECK_THROWS_AS(flag.set(text), UsageError);
+    CHECK_THROWS_AS(parse_test_options({"--operations", text}, options), UsageError);
 }
 
 TEST_CASE("the values of a repeated list are concatenated") {
   TestOptions options;
-  parse_options({"--nemesis=kill", "--nemesis=loss,pause"}, options);
+  parse_test_options({"--nemesis=kill", "--nemesis=loss, pause,kill"}, options);
   CHECK(options.faults == FaultKinds{FaultKind::kill, FaultKind::loss, FaultKind::pause});
+}
+
+TEST_CASE("numbers are decimal") {
+  TestOptions options;
+  parse_test_options({"--node-count", "010"}, options);
+  CHECK(options.node_count == 10);
+  for (const char* word : {"--rate=nan", "--node-count=true", "--seed=-1", "--seed=0x10"})
+    CHECK_THROWS_AS(parse_test_options({word}, options), UsageError);
 }
 
 TEST_CASE("a flag is true or false") {
   TestOptions options;
-  parse_options({"--strict", "--simulate=false"}, options);
+  parse_test_options({"--strict", "--simulate=false"}, options);
   CHECK((options.strict && !options.simulate));
-  CHECK_THROWS_AS(parse_options({"--strict=no"}, options), UsageError);
+  CHECK_THROWS_AS(parse_test_options({"--strict=maybe"}, options), UsageError);
 }
 
 TEST_CASE("the words of a flag name the values of its enum") {
   TestOptions options;
-  parse_options(
+  parse_test_options(
       {"--latency-dist=uniform", "--delivery=ideal", "--crash-tolerance=survivors", "--latency=1"},
       options);
   CHECK(options.latency_distribution == Latency::Distribution::uniform);

@@ -229,13 +229,3 @@ TEST_CASE("held messages arrive late, some of them when their receiver sends a r
   CHECK(ends.count("held") == 200);
   CHECK(with_request > 40);
 }
-
-TEST_CASE("the network knows when the messages that it has delayed are due") {
-  const bool holds = GENERATE(false, true);
-  Ends ends(1ms);
-  (holds ? ends.network.faults().hold : ends.network.faults().reorder) = 1;
-  for (int i = 0; i < 200; ++i) ends.send("n0", "n1", "late");
-  const Time all_due_by = ends.network.all_due_by();
-  CHECK(ends.run().back().second <= all_due_by);
-  CHECK(all_due_by <= (holds ? 6s : 1001ms));
-}

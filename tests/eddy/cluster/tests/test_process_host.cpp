@@ -20,7 +20,7 @@ struct HostWithLog : ProcessHost {
 /// A node that is a shell command.
 struct Shell {
   explicit Shell(const std::string& command)
-      : host(loop, {"/bin/sh", "-c", command}, "n0", {}, [this](const Message&) { ++received; }) {
+      : host(loop, {{"/bin/sh", "-c", command}}, "n0", {}, [this](const Message&) { ++received; }) {
     host.start();
   }
 

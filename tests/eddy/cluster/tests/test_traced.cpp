@@ -30,7 +30,7 @@ struct TracedNodes {
         "'\\n').encode())\n";
     for (const std::string& program : programs) {
       const std::string id = "n" + std::to_string(hosts.size());
-      hosts.push_back(loop->make_host({"/usr/bin/env", "python3", "-c", start + program}, id, {},
+      hosts.push_back(loop->make_host({{"/usr/bin/env", "python3", "-c", start + program}}, id, {},
                                       [this, id](const Message& message) {
                                         said.push_back(message.body);
                                         log += std::to_string(loop->now().count()) + ' ' + id +
@@ -73,6 +73,20 @@ double seconds_of(const std::string& wait) {
 const std::string echo = "for line in sys.stdin: say(json.loads(line)['body'])";
 
 }  // namespace
+
+TEST_CASE("a timerfd counts its expirations, and keeps its clock and its flags") {
+  TracedNodes nodes({R"(
+file = libc.timerfd_create(time.CLOCK_REALTIME, os.O_NONBLOCK | os.O_CLOEXEC)
+setting = (ctypes.c_long * 4)(10, 0, int(time.time()) + 10, 0)
+libc.timerfd_settime(file, 1, setting, None)  # absolute
+time.sleep(35)
+libc.timerfd_gettime(file, setting)
+count, = struct.unpack('Q', os.read(file, 8))
+say([count, setting[2], os.get_blocking(file), os.get_inheritable(file)])
+time.sleep(1e9))"});
+  nodes.run_for(40s);
+  CHECK(nodes.said.at(0) == Json({3, 4, false, false}));
+}
 
 TEST_CASE("gettimeofday reads the virtual clock, and takes no longer than clock_gettime") {
   const auto seconds_with = [](const std::string& call) {

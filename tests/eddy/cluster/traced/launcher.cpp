@@ -23,7 +23,9 @@ extern "C" const char __stop_eddy_clock[];   // NOLINT
 namespace eddy::traced {
 namespace {
 
+// The memory that eddy shares with a node has the ClockPage, the clock's code, and a path.
 constexpr std::size_t code_offset = 64;
+constexpr std::size_t path_offset = 4096;
 static_assert(sizeof(ClockPage) <= code_offset);
 
 /// A real process takes some time to start. Its input is buffered until then.
@@ -174,30 +176,18 @@ bool mount_private_files(const std::string& random_pipe) {
          mount(random_pipe.c_str(), "/dev/urandom", nullptr, MS_BIND, nullptr) == 0;
 }
 
-/// Keeps only the variables that programs need to start, so that a seed gives the same run in any
-/// shell. Go programs get an environment of fixed size: even the length of $PATH affects the timing
-/// of their garbage collection.
-void clean_environment(const std::string& program, const std::string& directory) {
-  // The JVM and .NET would create files in /tmp that are named after the process id, which nodes in
-  // parallel tests share.
-  Strings kept = {"LANG=C.UTF-8", "TZ=UTC", "TMPDIR=" + directory, "DOTNET_EnableDiagnostics=0",
-                  "JAVA_TOOL_OPTIONS=-XX:+PerfDisableSharedMem"};
-  Strings endings = {"PATH", "HOME", "ROOT", "LIB", "LIBS", "USER"};
-  if (is_go_program(program)) {
-    kept.push_back("PATH=/usr/local/bin:/usr/bin:/bin");
-    if (const char* const home = std::getenv("HOME"))
-      kept.push_back(fmt::format("HOME={:/>48}", home));  // padded with leading slashes
-    endings = {"LD_LIBRARY_PATH"};
+/// Go programs get an environment of fixed size: even the length of $PATH affects the timing of
+/// their garbage collection.
+Environment environment_of(const NodeProgram& program, const std::string& directory) {
+  Environment environment = fixed_environment(directory);
+  if (is_go_program(program.command[0])) {
+    std::erase_if(environment, [](const auto& variable) {
+      return !contains(Strings{"HOME", "LANG", "LD_LIBRARY_PATH", "TMPDIR", "TZ"}, variable.first);
+    });
+    environment["PATH"] = "/usr/local/bin:/usr/bin:/bin";
+    environment["HOME"] = fmt::format("{:/>48}", environment["HOME"]);  // with leading slashes
   }
-  for (char** variable = environ; *variable; ++variable) {
-    const std::string text = *variable;
-    const std::string name = text.substr(0, text.find('='));
-    for (const std::string& end : endings)
-      if (name.ends_with(end)) kept.push_back(text);
-  }
-  std::ranges::sort(kept);
-  clearenv();
-  for (std::string& variable : kept) putenv(strdup(variable.c_str()));
+  return with_variables(environment, program.variables);
 }
 
 /// Like fork(), but the child gets this id. Nodes need distinct ids, because some programs name
@@ -218,7 +208,7 @@ Launcher::Launcher(int index, std::string directory, bool has_disk, Random& rand
   mkfifo(random_pipe_.c_str(), 0666);
   random_fd_ = open(random_pipe_.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC);
   if (random_fd_ < 0) throw_errno("cannot create the pipe " + random_pipe_);
-  page_id_ = shmget(IPC_PRIVATE, sizeof(ClockPage), IPC_CREAT | 0700);
+  page_id_ = shmget(IPC_PRIVATE, path_offset + PATH_MAX, IPC_CREAT | 0700);
   void* const memory = shmat(page_id_, nullptr, 0);
   if (memory == reinterpret_cast<void*>(-1)) throw_errno("shmat");
   shmctl(page_id_, IPC_RMID, nullptr);  // it is freed after the last detach
@@ -230,7 +220,7 @@ Launcher::~Launcher() {
   close(random_fd_);
 }
 
-void Launcher::launch(const Strings& command, StandardStreams streams,
+void Launcher::launch(const NodeProgram& program, StandardStreams streams,
                       const std::function<void(pid_t)>& follow) {
   const Time delay = random_.between(Time(0), max_start_delay);
   const bool is_restart = page_->wall_offset_ns != 0;
@@ -266,11 +256,11 @@ void Launcher::launch(const Strings& command, StandardStreams streams,
     while (wait(nullptr) > 0) continue;
     _exit(0);
   }
-  clean_environment(command[0], directory_);
+  const Environment environment = environment_of(program, directory_);
   personality(ADDR_NO_RANDOMIZE);
   install_syscall_filter(has_disk_);
   std::this_thread::sleep_for(delay);
-  exec_program(command, streams);
+  exec_program(program.command, streams, environment);
 }
 
 void Launcher::patch_program(pid_t tid) {
@@ -295,6 +285,14 @@ void Launcher::fill_random_pipe() {
     for (std::uint64_t& number : numbers) number = random_.next();
     if (write(random_fd_, numbers, sizeof numbers) < 0) return;
   }
+}
+
+std::uint64_t Launcher::make_pipe_file(const std::string& name) {
+  const std::string path = pipe_directory_.path() / name;
+  unlink(path.c_str());
+  if (mkfifo(path.c_str(), 0666) != 0) throw_errno("cannot create the pipe " + path);
+  std::memcpy(reinterpret_cast<char*>(page_) + path_offset, path.c_str(), path.size() + 1);
+  return page_address + path_offset;
 }
 
 }  // namespace eddy::traced

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "tests/eddy/cluster/node_host.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/traced/pacing.hpp"
 
@@ -16,13 +17,16 @@ class Launcher {
   Launcher(int index, std::string directory, bool has_disk, Random& random);
   ~Launcher();
 
-  /// Forks a traced process that runs `command`. Calls `follow` with its id, to handle its stops.
-  void launch(const Strings& command, StandardStreams streams,
+  /// Forks a traced process that runs `program`. Calls `follow` with its id, to handle its stops.
+  void launch(const NodeProgram& program, StandardStreams streams,
               const std::function<void(pid_t)>& follow);
   /// Call when a thread has stopped in execve(), before the new program runs.
   void patch_program(pid_t tid);
   /// Call before a process may read /dev/random or /dev/urandom.
   void fill_random_pipe();
+  /// Creates a named pipe, in place of any earlier one with this name. Returns the address at which
+  /// the node finds its path until the next call.
+  std::uint64_t make_pipe_file(const std::string& name);
   ClockPage& clock_page() const { return *page_; }
 
  private:

@@ -42,8 +42,8 @@ struct Registers : user_regs_struct {
     rip = instruction;
     rax = number;
   }
-  /// Makes the kernel skip the call that the thread has entered.
-  void skip_call(pid_t /*tid*/) { orig_rax = ~0ULL; }
+  /// Makes the kernel run another call than the one that the thread has entered, or none for -1.
+  void replace_call(pid_t /*tid*/, int number) { orig_rax = static_cast<std::uint64_t>(number); }
 };
 
 [[gnu::always_inline]] inline void call_tracer() {
@@ -79,9 +79,8 @@ struct Registers : user_regs_struct {
     pc = instruction;
     regs[8] = number;
   }
-  void skip_call(pid_t tid) {
-    int none = -1;
-    const iovec data = {&none, sizeof none};
+  void replace_call(pid_t tid, int number) {
+    const iovec data = {&number, sizeof number};
     ptrace(PTRACE_SETREGSET, tid, NT_ARM_SYSTEM_CALL, &data);
   }
 };

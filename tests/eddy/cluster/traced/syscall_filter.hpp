@@ -42,8 +42,8 @@ inline const Syscalls other_stopping_calls = {
     SYS_sched_getaffinity,
     // waits and timers
     SYS_nanosleep, SYS_clock_nanosleep, SYS_futex, SYS_rt_sigtimedwait, SYS_sched_yield, SYS_getpid,
-    clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_setitimer, SYS_alarm,
-    SYS_timer_settime,
+    clock_call, SYS_timerfd_create, SYS_timerfd_settime, SYS_timerfd_gettime, SYS_setitimer,
+    SYS_alarm, SYS_timer_settime,
     // may block, or wake another thread
     SYS_wait4, SYS_waitid, SYS_flock, SYS_pause, SYS_rt_sigsuspend, SYS_exit_group, SYS_close,
     SYS_dup2, SYS_dup3, SYS_shutdown, SYS_epoll_ctl};

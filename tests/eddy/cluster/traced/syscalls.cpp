@@ -115,16 +115,24 @@ std::optional<std::int64_t> emulate_query(TracedThread& thread, Time now) {
   }
 }
 
-/// Sets the kernel's timerfd, and waits for it to expire. Returns false if the process closed it.
-bool set_timer_file(SyscallEmulator::AlarmId id, Time time) {
-  const auto process = open_process(id.first);
-  const auto file = static_cast<int>(syscall(SYS_pidfd_getfd, process, id.second, 0));
-  close(process);
-  itimerspec setting = {{0, 0}, {0, time.count()}};
-  const bool is_timer = timerfd_settime(file, 0, &setting, nullptr) == 0;
-  while (is_timer && setting.it_value.tv_nsec != 0) timerfd_gettime(file, &setting);
-  close(file);
-  return is_timer;
+/// A node's timerfd is really a pipe with this name, followed by the id of its clock. eddy could
+/// reach a real one only with pidfd_getfd(2), which Docker forbids.
+const std::string timer_pipe = "eddy-timer-";
+
+/// Returns the clock of a timerfd, or nullopt if the process has closed it.
+std::optional<std::uint64_t> clock_of_timer(SyscallEmulator::AlarmId id) {
+  const std::string name = fs::path(file_of(id.first, id.second)).filename();
+  if (!name.starts_with(timer_pipe)) return std::nullopt;
+  return std::strtoull(&name[timer_pipe.size()], nullptr, 10);
+}
+
+/// Counts one more expiration of a timerfd, or else clears the unread ones.
+void update_timer(SyscallEmulator::AlarmId id, bool has_expired) {
+  const int pipe = open(fd_path(id.first, id.second).c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC);
+  std::uint64_t unread = 0;
+  const std::uint64_t count = read(pipe, &unread, sizeof unread) > 0 ? unread + 1 : 1;
+  if (has_expired && write(pipe, &count, sizeof count) < 0) throw_errno("firing a node's timer");
+  close(pipe);
 }
 
 /// Returns the descriptor of the file that the thread's call may change, if any.
@@ -276,6 +284,15 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
         node.add_note(NoteKind::nondeterminism,
                       "uses timer_create(2), whose timers run in real time");
       break;
+    case SYS_timerfd_create:
+      thread.open_instead(node.make_pipe_file(timer_pipe + std::to_string(thread.arg(0))),
+                          O_RDWR | (thread.arg(1) & (TFD_NONBLOCK | TFD_CLOEXEC)));
+      calls_[thread.tid].is_rewritten = true;
+      break;
+    case SYS_timerfd_gettime:
+      report_alarm({thread.pid, static_cast<int>(thread.arg(0))}, now, thread.tid, thread.arg(1),
+                   Time(1));
+      return thread.complete_call(0);
     case SYS_setitimer:
       if (thread.arg(0) != ITIMER_REAL) break;
       [[fallthrough]];
@@ -433,6 +450,17 @@ Time SyscallEmulator::add_jitter(TracedNode& node, Time end) const {
                      lateness_.draw(node.random()) + node.random().between(Time(0), timer_slack));
 }
 
+/// Writes the timer's interval and the time that it has left to `address`, unless that is 0.
+/// Returns the latter.
+Time SyscallEmulator::report_alarm(AlarmId id, Time now, pid_t tid, std::uint64_t address,
+                                   Time unit) const {
+  const bool is_set = alarms_.contains(id);
+  const Time left = is_set ? std::max(alarms_.at(id).deadline - now, Time(1)) : Time(0);
+  write_time(tid, address, is_set ? alarms_.at(id).interval : Time(0), unit);
+  if (address != 0) write_time(tid, address + 16, left, unit);
+  return left;
+}
+
 /// Performs timerfd_settime, setitimer or alarm, and returns the result.
 std::int64_t SyscallEmulator::set_alarm(const TracedThread& thread, Time now) {
   const bool is_file = thread.call() == SYS_timerfd_settime;
@@ -445,17 +473,15 @@ std::int64_t SyscallEmulator::set_alarm(const TracedThread& thread, Time now) {
   const Time interval = is_alarm ? Time(0) : read_time(thread.tid, setting, unit);
 
   const AlarmId id = {thread.pid, is_file ? static_cast<int>(thread.arg(0)) : -1};
-  const auto old = alarms_.extract(id);
-  const Time left = old ? std::max(old.mapped().deadline - now, Time(1)) : Time(0);
-  write_time(thread.tid, old_setting, old ? old.mapped().interval : Time(0), unit);
-  if (old_setting != 0) write_time(thread.tid, old_setting + 16, left, unit);
+  const Time left = report_alarm(id, now, thread.tid, old_setting, unit);
+  alarms_.erase(id);
   Time deadline = add_clamped(now, first);
   if (is_file) {
-    set_timer_file(id, Time(0));  // clears an unread expiration
-    if (thread.arg(1) & TFD_TIMER_ABSTIME && first < Time::max()) {
-      const ProcFile info(thread.pid, "fdinfo/" + std::to_string(id.second));
-      deadline = first - thread.node.clock_offset(info.number("clockid", 10, CLOCK_MONOTONIC));
-    }
+    const std::optional<std::uint64_t> clock = clock_of_timer(id);
+    if (!clock) return -EINVAL;
+    update_timer(id, /*has_expired=*/false);
+    if (thread.arg(1) & TFD_TIMER_ABSTIME && first < Time::max())
+      deadline = first - thread.node.clock_offset(*clock);
   }
   if (first > Time(0)) alarms_[id] = {&thread.node, deadline, interval};
   return is_alarm ? (left + 1s - Time(1)) / 1s : 0;
@@ -468,7 +494,8 @@ void SyscallEmulator::fire_alarm(AlarmId id) {
   const bool is_signal = id.second < 0;
   if (is_signal) kill(id.first, SIGALRM);
   alarm.deadline = add_clamped(alarm.deadline, alarm.interval);
-  const bool was_closed = !is_signal && !set_timer_file(id, Time(1));
+  const bool was_closed = !is_signal && !clock_of_timer(id);
+  if (!is_signal && !was_closed) update_timer(id, /*has_expired=*/true);
   if (was_closed || alarm.interval <= Time(0)) alarms_.erase(id);
   if (is_signal) interrupt_parked(node);
 }

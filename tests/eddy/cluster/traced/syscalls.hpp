@@ -8,7 +8,7 @@ namespace eddy::traced {
 /// itself, parks the thread, or passes the call to the kernel without its timeout.
 class SyscallEmulator {
  public:
-  /// A timer of timerfd_settime, setitimer or alarm. The kernel's timer is off until it fires.
+  /// A timer of timerfd_settime, setitimer or alarm.
   struct Alarm {
     TracedNode* node = nullptr;
     Time deadline{0};  ///< by the node's monotonic clock
@@ -37,7 +37,7 @@ class SyscallEmulator {
   /// The state of a thread's call that has not returned yet.
   struct PendingCall {
     bool changes_file = false;  ///< on the node's Disk
-    bool is_rewritten = false;  ///< its timeout was removed
+    bool is_rewritten = false;  ///< its arguments were changed
     bool has_timed_out = false;
     Time restart_deadline = Time::max();  ///< of a call that restarts after a signal
     std::uint64_t futex_address = 0;      ///< at which the thread is parked
@@ -48,6 +48,7 @@ class SyscallEmulator {
   void pass_to_kernel(TracedThread& thread, Time now);
   void interrupt_parked(TracedNode& node);
   Time add_jitter(TracedNode& node, Time end) const;
+  Time report_alarm(AlarmId id, Time now, pid_t tid, std::uint64_t address, Time unit) const;
   std::int64_t set_alarm(const TracedThread& thread, Time now);
   void begin_futex(TracedThread& thread, Time now);
 

@@ -8,8 +8,8 @@ namespace eddy {
 /// Must be used only by the thread that created it.
 class TracedLoop : public PollLoop {
  public:
-  /// `command` is the program's absolute path and its arguments. The loop must outlive the host.
-  virtual std::unique_ptr<NodeHost> make_host(Strings command, const std::string& id,
+  /// The loop must outlive the host.
+  virtual std::unique_ptr<NodeHost> make_host(const NodeProgram& program, const std::string& id,
                                               const NodeLog::Options& log,
                                               NodeHost::OnMessage on_message) = 0;
 };

@@ -22,10 +22,10 @@ std::string read_proc_file(int fd) {
 
 }  // namespace
 
-TracedNode::TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const Strings& command,
+TracedNode::TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const NodeProgram& program,
                        const std::string& id, const NodeLog::Options& log, OnMessage on_message,
                        Random seed, bool power_fails)
-    : ProcessHost(loop, command, id, log, std::move(on_message)),
+    : ProcessHost(loop, program, id, log, std::move(on_message)),
       tracer_(tracer),
       random_(seed),
       launcher_(index, working_directory, power_fails, random_) {
@@ -38,14 +38,15 @@ TracedNode::~TracedNode() {
   tracer_.remove(*this);
 }
 
-pid_t TracedNode::start_process(const Strings& command, StandardStreams streams) {
+pid_t TracedNode::start_process(const NodeProgram& program, StandardStreams streams) {
   exit_status_ = 0;
   has_program_ = false;
-  if (has_in_first_bytes(command[0], 1 << 20, "_ZNSt13random_device"))  // an imported symbol
+  if (has_in_first_bytes(program.command[0], 1 << 20,
+                         "_ZNSt13random_device"))  // an imported symbol
     add_note(NoteKind::nondeterminism,
              "uses std::random_device, which reads the hardware generator unless given "
              "\"/dev/urandom\"");
-  launcher_.launch(command, streams, [this](pid_t pid) { tracer_.follow(*this, pid); });
+  launcher_.launch(program, streams, [this](pid_t pid) { tracer_.follow(*this, pid); });
   return pid_;
 }
 

@@ -39,7 +39,7 @@ class NodeTracer {
 /// when they run.
 class TracedNode final : public ProcessHost {
  public:
-  TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const Strings& command,
+  TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const NodeProgram& program,
              const std::string& id, const NodeLog::Options& log, OnMessage on_message, Random seed,
              bool power_fails);
   ~TracedNode() override;
@@ -56,6 +56,7 @@ class TracedNode final : public ProcessHost {
   std::string note() const override;
   void add_note(NoteKind kind, const std::string& text) { notes_[kind] = text; }
   Random& random() { return random_; }
+  std::uint64_t make_pipe_file(const std::string& name) { return launcher_.make_pipe_file(name); }
   void fill_random_pipe() { launcher_.fill_random_pipe(); }
 
   /// False while the node's process still runs eddy's code.
@@ -107,7 +108,7 @@ class TracedNode final : public ProcessHost {
   const std::string working_directory = directory() / "";  ///< with a trailing slash
 
  private:
-  pid_t start_process(const Strings& command, StandardStreams streams) override;
+  pid_t start_process(const NodeProgram& program, StandardStreams streams) override;
   int end_process(bool is_exiting) override;
 
   // Each of these may unblock a thread that waits for the pipe.
@@ -209,6 +210,14 @@ class TracedThread {
     changed[index] = infinite;
     set_registers(tid, changed);
   }
+  /// Makes the kernel open a file instead of running the call. `path` is an address in the thread.
+  void open_instead(std::uint64_t path, std::uint64_t flags) {
+    Registers changed = registers_;
+    changed.replace_call(tid, SYS_openat);
+    changed[1] = path;  // it is absolute, so the first argument is ignored
+    changed[2] = flags;
+    set_registers(tid, changed);
+  }
   /// Sets the call's result, and restores its arguments.
   void set_result(std::int64_t result) {
     registers_.result() = static_cast<std::uint64_t>(result);
@@ -216,7 +225,7 @@ class TracedThread {
   }
   /// Completes the call with this result, bypassing the kernel, and makes the thread ready.
   void complete_call(std::int64_t result, Time delay = Time(0)) {
-    registers_.skip_call(tid);
+    registers_.replace_call(tid, -1);
     set_result(result);
     make_ready(delay);
   }

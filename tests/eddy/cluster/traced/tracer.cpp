@@ -176,11 +176,11 @@ class Tracer : public TracedLoop, public NodeTracer {
       : random_(seed), power_fails_(power_fails), syscalls_(lateness) {}
 
   Time now() const override { return now_; }
-  std::unique_ptr<NodeHost> make_host(Strings command, const std::string& id,
+  std::unique_ptr<NodeHost> make_host(const NodeProgram& program, const std::string& id,
                                       const NodeLog::Options& log,
                                       NodeHost::OnMessage on_message) override {
     auto node =
-        std::make_unique<TracedNode>(*this, *this, static_cast<int>(nodes_.size()), command, id,
+        std::make_unique<TracedNode>(*this, *this, static_cast<int>(nodes_.size()), program, id,
                                      log, std::move(on_message), random_.split(), power_fails_);
     nodes_.push_back(node.get());
     return node;

@@ -106,7 +106,7 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
     found.interrupted = true;
   }
   const std::uint64_t passed = found.run - found.inconclusive;
-  const bool is_enough = is_conclusive(SearchKind::exploration, passed, found.inconclusive);
+  const bool is_enough = is_conclusive(passed, found.inconclusive);
   if (found.levels[0].inconclusive > 0)
     found.why_unknown = "some type of operation never succeeded, even in the regular schedule";
   else if (!is_enough)
@@ -116,7 +116,7 @@ Exploration explore(const ExploredTest& test, const ExploreOptions& options) {
                   : found.why_unknown.empty() ? Verdict::valid
                                               : Verdict::unknown;
   if (!found.failure && !found.interrupted)
-    note_idle_faults(test.options.faults, found.faults, found.notes);
+    note_idle_faults(test.options.possible_faults(), found.faults, found.notes);
   return found;
 }
 

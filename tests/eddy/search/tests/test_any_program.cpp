@@ -203,31 +203,11 @@ TEST_CASE("a sweep that passes says if its seeds may not repeat") {
   CHECK(found.notes.size() == 1 + option_notes(resolve(options)).size());
 }
 
-TEST_CASE("fuzzing shortens the recovery of most traced lin-kv tests, unless they then fail") {
+TEST_CASE("a seed's verdict does not depend on its place in a search") {
   if (!can_trace()) return;
-  const auto tests_of = [](const Strings& fatal_idle_s) {
-    TestOptions options = test_of("lin-kv", PROGRAMS "/exits_when_idle.py");
-    options.node_arguments = fatal_idle_s;
-    SeedTests tests = {resolve(options), SearchKind::fuzz, 1};
-    // At this rate, the node of the second test is idle for a second only during the recovery.
-    std::uint64_t& seed = tests.base.options.seed;
-    while (tests.test_for_seed(seed + 1).options.rate < 8) ++seed;
-    return tests;
-  };
-  const SeedLimits both = {.seeds = 2, .keep_going = true};
-
-  const SeedTests fails_late = tests_of({"9", "inf"});
-  const std::uint64_t first = fails_late.base.options.seed;
-  const SeedSearchResult found = search_seeds(fails_late, both);
-  CHECK(found.failed.contains(first));
-  CHECK(found.passed == 1);
-
-  const SeedTests fails_early = tests_of({"1", "2"});
-  Trial early;
-  run_trial(fails_early.test_for_seed(first + 1), {.ends_recovery_early = true}, early);
-  CHECK(early.result.ended_by(FailureKind::death));
-  const SeedSearchResult repeated = search_seeds(fails_early, both);
-  CHECK_FALSE(repeated.failed.contains(first + 1));
+  TestOptions options = test_of("lin-kv", PROGRAMS "/exits_when_idle.py");
+  const SeedTests tests = {resolve(options), SearchKind::fuzz, 1};
+  CHECK(search_seeds(tests, {.seeds = 3, .keep_going = true}).failed.size() == 3);
 }
 
 TEST_CASE("replies of nodes with the same data may have different ids") {

@@ -131,8 +131,8 @@ TEST_CASE("a history on which the checker gives up fails, as in a sweep") {
 }
 
 TEST_CASE("an exploration in which most schedules are inconclusive does not pass") {
-  CHECK(is_conclusive(SearchKind::exploration, 5, 5));
-  CHECK_FALSE(is_conclusive(SearchKind::exploration, 4, 6));
+  CHECK(is_conclusive(5, 5));
+  CHECK_FALSE(is_conclusive(4, 6));
 }
 
 TEST_CASE("a schedule that leaves nothing to judge is inconclusive") {

@@ -217,7 +217,7 @@ TEST_CASE("an error of eddy or of its options ends all jobs, and does not count 
   CHECK_THROWS_AS(run_job(fail_to_fork), std::runtime_error);
 }
 
-TEST_CASE("a sweep tolerates only a few seeds whose faults left nothing to judge") {
+TEST_CASE("a sweep is unknown if faults left most of its seeds nothing to judge") {
   TestOptions paused = broken("echo", "none");  // in most seeds its only node is, all the time
   paused.rate = 5;
   paused.time_limit_s = 2;
@@ -225,14 +225,14 @@ TEST_CASE("a sweep tolerates only a few seeds whose faults left nothing to judge
   paused.nemesis_interval_s = 30;
   const SeedSearchResult many = search_seeds({resolve(paused)}, {.seeds = 40, .processes = 2});
   CHECK(many.passed > 0);
-  REQUIRE(many.failed.size() > 10);
-  CHECK(many.failed.begin()->second.starts_with("inconclusive"));
+  CHECK(many.failed.empty());
+  REQUIRE(many.verdict == Verdict::unknown);
 
-  while (!many.failed.contains(paused.seed) || many.failed.contains(paused.seed + 1)) ++paused.seed;
-  const SeedSearchResult one = search_seeds({resolve(paused)}, {.seeds = 2});
-  CHECK(one.inconclusive == std::set{paused.seed});
-  CHECK(one.failed.empty());
-  CHECK(search_seeds({resolve(paused)}, {.seeds = 1}).failed.size() == 1);
+  while (!many.inconclusive.contains(paused.seed) || many.inconclusive.contains(paused.seed + 1))
+    ++paused.seed;
+  const SeedSearchResult half = search_seeds({resolve(paused)}, {.seeds = 2});
+  CHECK(half.inconclusive == std::set{paused.seed});
+  CHECK(half.verdict == Verdict::valid);
 }
 
 TEST_CASE("a sweep that passes names the mistakes that --strict would count") {

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""exits_when_idle.py MIN MAX: a lin-kv node that passes all requests to the lin-kv service.
-It exits if one arrives after MIN to MAX seconds without any."""
+"""A lin-kv node that passes all requests to the lin-kv service.
+It exits if one arrives after 9 s without any, as in the recovery of a test."""
 import json, sys, time
 
 clients, last = {}, time.monotonic()
@@ -12,7 +12,7 @@ for line in sys.stdin:
     elif dest == "lin-kv":
         dest, body["in_reply_to"] = clients[body["in_reply_to"]]
     else:
-        if float(sys.argv[1]) <= time.monotonic() - last < float(sys.argv[2]):
+        if time.monotonic() - last >= 9:
             sys.exit("was idle")
         last = time.monotonic()
         clients[message["id"]] = dest, body["msg_id"]
