@@ -26,7 +26,7 @@ struct CheckOptions {
   /// own tests, so a test whose generator provokes it must not blame the node.
   bool allows_empty_logs = false;
   /// Whether all that the history's reads returned must survive later crashes. That holds when a
-  /// crash tolerance is checked; for `survivors`, pass history_of_survivors().
+  /// crash tolerance is checked; for `survivors`, pass guaranteed_history().
   bool reads_survive_crashes = false;
 };
 
@@ -35,12 +35,6 @@ Strings consistency_model_names();
 
 /// Resolves Elle's aliases: "PL-2" becomes "read-committed". Returns other names unchanged.
 std::string canonical_model_name(const std::string& name);
-
-/// The nodes and the network latency, for Checker::check_propagation.
-struct NetworkInfo {
-  Strings nodes;
-  Time latency{0};  ///< the mean latency of a message
-};
 
 /// The value that a read returned for a key.
 struct KeyedValue {
@@ -97,10 +91,6 @@ struct Checker {
   /// Reports data that is missing at the end, for workloads without `elements_of`.
   void (*find_lost_values)(const FinalState&, CheckResult&) = nullptr;
 
-  /// Checks how soon acknowledged writes became visible. Requires that partitions were the only
-  /// faults, because a history does not record which links other faults affected.
-  CheckResult (*check_propagation)(const History&, const NetworkInfo&) = nullptr;
-
   bool is_custom = false;  ///< true for a user's own workload
 
   /// Whether nodes must share and keep data. False for echo and unique-ids.
@@ -127,9 +117,9 @@ void require_workload(const Checker& checker, const History& history);
 /// checker fails. Throws HistoryError if the history is malformed.
 CheckResult check(const Checker& checker, const History& history, const CheckOptions& options = {});
 
-/// Returns the history as CrashTolerance::survivors sees it: an operation that succeeded on a node
-/// that later crashed has an unknown outcome.
-History history_of_survivors(History history);
+/// Returns the history with unknown outcomes for the operations that a crash was allowed to undo:
+/// with `survivors` those of a node that later crashed, and with `none` all before the last crash.
+History guaranteed_history(History history, CrashTolerance tolerance);
 
 /// Checks that the nodes' last reads agree, and that they lack nothing that was acknowledged or
 /// read earlier. After a crash, only the data that `tolerance` protects must be there.

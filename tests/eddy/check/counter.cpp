@@ -4,7 +4,6 @@
 
 #include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/faults.hpp"
-#include "tests/eddy/check/propagation.hpp"
 
 namespace eddy {
 namespace {
@@ -84,6 +83,7 @@ Sentence explain_wrong_sum(const std::vector<Range>& sums, std::int64_t read) {
 }
 
 /// Finds reads that are wrong whatever the order of the adds. Maelstrom checks only final reads.
+/// The counter is only eventually consistent, so a read that merely lags is harmless.
 void check_all_reads(const History& history, CheckResult& result) {
   std::int64_t least = 0;  // the range of sums that the adds invoked so far allow
   std::int64_t greatest = 0;
@@ -117,16 +117,15 @@ void check_all_reads(const History& history, CheckResult& result) {
             Sentence("{}, but the adds so far allow only {} to {}.", who_read, least, greatest));
       if (least < 0) continue;  // the counter may go down
       if (const std::int64_t own = own_adds[op.process]; value < own)
-        result.add_strict_only(
+        result.add_harmless(
             "own-add-missing",
             Sentence("{}, although its own acknowledged adds sum to {}.", who_read, own));
       // A read that was invoked before a kill may also have been answered before it.
       if (partner->index < last_kill) continue;
       const auto last = last_read.emplace(op.process, value).first;
       if (value < last->second)
-        result.add_strict_only(
-            "went-back",
-            Sentence("{} after {}, although nothing was subtracted.", who_read, last->second));
+        result.add_harmless("went-back", Sentence("{} after {}, although nothing was subtracted.",
+                                                  who_read, last->second));
       last->second = value;
     }
   }
@@ -222,25 +221,6 @@ std::vector<KeyedValue> counter_value(const Op& read) {
   return {KeyedValue{nullptr, read.value, &read}};
 }
 
-/// While all nodes are connected, no read may miss adds that were acknowledged 5 s before.
-CheckResult check_sum_propagation(const History& history, const NetworkInfo& network) {
-  StaleReads stale(history, network, 5s, 5s);
-  std::map<std::int64_t, std::int64_t> reached_ns = {{0, 0}};  // when the adds reached each sum
-  for (const auto& [invocation, completion] : completed_operations(history)) {
-    if (completion.type != OpType::ok) continue;
-    const std::int64_t sum = reached_ns.rbegin()->first;
-    if (completion.f == "add")
-      reached_ns.emplace(sum + invocation.value.get<std::int64_t>(), completion.time_ns);
-    if (completion.f != "read" || !is_int64(completion.value)) continue;
-    const auto read = completion.value.get<std::int64_t>();
-    const auto higher = reached_ns.upper_bound(read);
-    if (higher != reached_ns.end() && stale.must_see(invocation, higher->second))
-      stale.add(invocation, Sentence("read {}, but the adds acknowledged by {} sum to {}", read,
-                                     format_seconds(higher->second), higher->first));
-  }
-  return stale.result;
-}
-
 }  // namespace
 
 Checker g_counter_checker() {
@@ -248,8 +228,7 @@ Checker g_counter_checker() {
           .operation_names = {"add"},
           .marks_final_reads = true,
           .check = check_growing_counter,
-          .values_of = counter_value,
-          .check_propagation = check_sum_propagation};
+          .values_of = counter_value};
 }
 
 Checker pn_counter_checker() {

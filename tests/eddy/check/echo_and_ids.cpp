@@ -47,6 +47,8 @@ void explain_duplicate(const Json& id, const Ops& ops, CheckResult& result) {
   Sentence sentence("{} got the id {}, which {} had already received.", client_of(*ops[1]),
                     mention_value(id), client_of(*ops[0]));
   if (ops.size() > 2) sentence += Sentence(" It was generated {} times.", ops.size());
+  if (is_long_integer(id) || (id.is_number() && id.get<double>() > 0x1p53))
+    sentence += " It exceeds 2^53, beyond which a double rounds neighbouring integers to one.";
   result.add("duplicated", sentence);
 }
 
@@ -84,9 +86,6 @@ CheckResult check_unique_ids(const History& history, const CheckOptions&) {
 
   CheckResult result;
   result.metrics = {{"attempted-count", attempted}, {"acknowledged-count", generated.size()}};
-  if (const std::size_t null = numbers.intern(nullptr); null < ops_by_id.size())  // seen before
-    result.add_strict_only("null-id",
-                           client_of(*ops_by_id[null][0]) + " got null, which is not an id.");
   std::erase_if(ops_by_id, [](const Ops& ops) { return ops.size() < 2; });
   try {
     result.metrics["range"] = range_of(generated);

@@ -29,12 +29,12 @@ const Strings finding_order = {
     "invalid",
     // Why data may be missing, and then the missing data.
     finding_kind::silenced, "uncorrelated-reply", "refused-commit", "not-supported", "never-polled",
-    finding_kind::lost, "final-read", "lost-add", finding_kind::disagreement, "own-add-missing",
-    "stale-read", "unseen", "unknown",
+    finding_kind::lost, "final-read", "lost-add", finding_kind::disagreement, "unseen",
+    budget_check, "unknown",
     // Timeouts and errors.
     "unanswered", "no-final-read", "no-final-write", availability_check,
     // Faults that lose nothing, and then the lack of anything to check.
-    "repeated", "spoofed-senders", "quiescence", stats_check};
+    "repeated", "quiescence", stats_check};
 
 std::ptrdiff_t rank_of(const Finding& finding) {
   auto place = std::ranges::find(finding_order, finding.kind);
@@ -172,9 +172,7 @@ std::string title_of(const Finding& finding) {
 }
 
 Strings format_explanation(const Explanation& explanation) {
-  Strings lines = {explanation.sentence.text};
-  if (!explanation.cause.empty()) lines.insert(lines.begin(), explanation.cause);
-  lines[0].insert(0, title_of(explanation) + ": ");
+  Strings lines = {title_of(explanation) + ": " + explanation.sentence.text};
   lines.insert(lines.end(), explanation.evidence.begin(), explanation.evidence.end());
   if (!explanation.active_faults.empty()) lines.push_back(explanation.active_faults);
   return lines;

@@ -11,15 +11,15 @@ struct Explanation : Finding {
   std::string source;              ///< workload_check, causes_source or a key of ChecksByName
   Strings evidence = {};           ///< "1.204 s: c4 of n0, write [3,5], ok"
   std::string active_faults = {};  ///< describes the faults that affected its nodes
-  std::string cause = {};          ///< derived from the messages, if they are available
-  std::optional<std::size_t> message = {};  ///< the id of the message that `cause` refers to
+  std::optional<std::size_t> message = {};  ///< the id of the message that the sentence refers to
 };
 
 // Checks that other code refers to by name.
 inline constexpr char workload_check[] = "workload";
 inline constexpr char stats_check[] = "stats";  ///< also the kind of its findings
 inline constexpr char availability_check[] = "availability";
-inline constexpr char causes_source[] = "causes";  ///< may explain anomalies, but is not one
+inline constexpr char budget_check[] = "message-budget";  ///< present if it cut the history short
+inline constexpr char causes_source[] = "causes";         ///< may explain anomalies, but is not one
 
 using ChecksByName = std::map<std::string, CheckResult>;
 
@@ -37,7 +37,7 @@ std::string describe_other_requests(const Op& op);
 /// "2 crash, 1 net-timeout. The first was the `read` by c1 of n0: \"no handler for read\"."
 Sentence summarize_errors(const History& history, const std::string& f);
 
-/// Formats an explanation for the terminal: its cause, text, evidence and active faults.
+/// Formats an explanation for the terminal: its text, evidence and active faults.
 Strings format_explanation(const Explanation& explanation);
 
 /// Returns "lost", or "lost (8 total)".

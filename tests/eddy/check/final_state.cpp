@@ -106,15 +106,16 @@ void find_different_values(const FinalState& state, CheckResult& result) {
 
 }  // namespace
 
-History history_of_survivors(History history) {
-  std::map<std::string, std::int64_t> last_crash_ns;  // by node
+History guaranteed_history(History history, CrashTolerance tolerance) {
+  std::map<std::string, std::int64_t> last_crash_ns;  // by node; "" stands for any node
   for (const FaultSpan& fault : fault_spans(history))
-    if (fault.spec->has(FaultSpec::kills))
-      for (const auto& [node, effect] : fault.effects) last_crash_ns[node] = fault.began_ns;
+    if (fault.spec->has(FaultSpec::kills) && tolerance != CrashTolerance::durable)
+      for (const auto& [node, effect] : fault.effects)
+        last_crash_ns[""] = last_crash_ns[node] = fault.began_ns;
   for (const Operation& pair : completed_operations(history)) {
     Op& invocation = history[&pair.invocation - history.data()];
     Op& op = history[&pair.completion - history.data()];
-    const auto crash = last_crash_ns.find(op.node);
+    const auto crash = last_crash_ns.find(tolerance == CrashTolerance::none ? "" : op.node);
     if (op.type != OpType::ok || crash == last_crash_ns.end()) continue;
     if (invocation.time_ns > crash->second) continue;
     op.type = OpType::info;
@@ -129,7 +130,8 @@ History history_of_survivors(History history) {
 CheckResult check_final_state(const Checker& checker, const History& history,
                               std::optional<CrashTolerance> tolerance) try {
   if (tolerance == CrashTolerance::survivors)
-    return check_final_state(checker, history_of_survivors(history), CrashTolerance::durable);
+    return check_final_state(checker, guaranteed_history(history, *tolerance),
+                             CrashTolerance::durable);
   const FinalState state = read_final_state(checker, history);
   CheckResult result;
   if (state.reads.empty()) return result;

@@ -18,8 +18,6 @@ enum class Symptom {
   too_little_data,  ///< nothing is wrong, but there was nothing to check
   missing_value,    ///< a read of a set did not return the value
   low_sum,          ///< a final read returned less than the adds may sum to
-  skipped_message,  ///< a poll skipped the value
-  no_answer,        ///< a node's operations time out or fail, although no fault is active
   cycle,            ///< the operations form a cycle; key and value belong to one step
 };
 
@@ -127,6 +125,9 @@ struct CheckResult {
 
 /// Returns the metrics, with "valid" and "findings" added.
 Json to_json(const CheckResult& result);
+
+/// Remarks that do not affect a verdict, by topic. A search keeps the first on each topic.
+using Notes = std::map<std::string, std::string>;
 
 /// Thrown by a checker that fails or reaches a limit, and wherever Maelstrom's checker throws.
 /// check() turns it into the verdict unknown.

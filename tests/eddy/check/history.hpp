@@ -28,8 +28,6 @@ inline constexpr std::int64_t nemesis_process = -1;
 inline constexpr const char* malformed_reply = "malformed-reply";
 /// The error of an operation that received no reply.
 inline constexpr const char* net_timeout = "net-timeout";
-/// The start of the error text of a kafka poll that failed because of its commit.
-inline constexpr const char* refused_commit = "`commit_offsets` returned an error: ";
 
 /// One event of a history: the invocation of an operation, or its completion. `fail` means that
 /// the operation certainly did not happen, `info` that its outcome is unknown.

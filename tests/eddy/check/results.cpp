@@ -64,8 +64,7 @@ CheckResult check_recovery(const Checker& checker, const History& history) {
                         node.empty() ? "a node" : node,
                         is_write ? " no longer accepts writes" : "'s final state was not checked",
                         op->f, client_of(*op),
-                        op->phase > Phase::final ? "was retried, and still " : "", op->error),
-               Symptom::no_answer);
+                        op->phase > Phase::final ? "was retried, and still " : "", op->error));
   }
   return result;
 }
@@ -91,12 +90,11 @@ void find_timeouts(const History& history, CheckResult& causes) {
   }
   if (timeouts.empty()) return;
   const Op& first = *timeouts.front();
-  causes.add(
+  causes.add_harmless(
       "unanswered",
       mention(first, fmt::format("{} of {} `{}` operations timed out while no fault was active; "
                                  "see the log of {}.",
-                                 timeouts.size(), totals[first.f], first.f, join(nodes, ", "))),
-      Symptom::no_answer, Verdict::valid, /*strict_only=*/true);
+                                 timeouts.size(), totals[first.f], first.f, join(nodes, ", "))));
 }
 
 /// Finds events that fail no test, but may explain why one fails.
@@ -104,10 +102,33 @@ void find_causes(const History& history, CheckResult& causes) {
   for (const Op& op : history) {
     const std::string text = op.error_text() + '.';
     if (op.had_uncorrelated_reply()) causes.add_harmless("uncorrelated-reply", mention(op, text));
-    if (text.starts_with(refused_commit))
+    if (op.f == "poll" && op.extra.contains("commits") && op.error.is_array() &&
+        !op.has_error(malformed_reply))
       causes.add_harmless("refused-commit",
                           "the poll by " + client_of(op) + " was discarded: " + text);
   }
+}
+
+/// Removes the findings that only say that data is absent.
+void excuse_missing_data(CheckResult& result) {
+  static const Strings kinds = {finding_kind::lost, "lost-add", "lost-write", "unseen",
+                                "never-polled"};
+  std::erase_if(result.findings, [](const auto& entry) {
+    const Symptom symptom = entry.second.front().symptom;
+    return contains(kinds, entry.first) || symptom == Symptom::low_sum ||
+           symptom == Symptom::too_little_data;
+  });
+}
+
+/// Runs the workload's checker on the part of the history that the crash tolerance protects.
+CheckResult check_workload(const Checker& checker, const History& history,
+                           const CheckOptions& options, const TrialFacts& facts) {
+  if (checker.is_custom && facts.checks.contains(budget_check))
+    return {};  // it expects a whole test
+  // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
+  if (facts.tolerance && facts.tolerance != CrashTolerance::durable && checker.stores_data())
+    return check(checker, guaranteed_history(history, *facts.tolerance), options);
+  return check(checker, history, options);
 }
 
 /// Adds a note for each kind of finding that is not among the explanations.
@@ -167,37 +188,41 @@ HistoryResult check_history(const Checker& checker, const History& whole_history
                             const std::optional<TrialFacts>& trial) {
   using enum CrashTolerance;
   const TrialFacts facts = trial.value_or(TrialFacts());
-  std::optional<History> shortened, of_survivors;  // copying a history is slow
+  std::optional<History> shortened;  // copying a history is slow
   const bool has_final_writes =
       !whole_history.empty() && whole_history.back().phase == Phase::write;
   const History& history =
       has_final_writes ? shortened.emplace(without_final_writes(whole_history)) : whole_history;
-  // A crash can excuse a lost value, but not a wrong echo or a duplicate id.
-  const History& guaranteed = facts.tolerance == survivors && checker.stores_data()
-                                  ? of_survivors.emplace(history_of_survivors(history))
-                                  : history;
 
   options.allows_empty_logs = trial && (strict || facts.tolerance);
   options.reads_survive_crashes = facts.tolerance > none;
-  HistoryResult results = {.workload = check(checker, guaranteed, options),
+  HistoryResult results = {.workload = check_workload(checker, history, options, facts),
                            .other_checks = facts.checks,
                            .stats = operation_stats(checker, history)};
   CheckResult& workload = results.workload;
   ChecksByName& checks = results.other_checks;
   set_strict_only(checks[stats_check] = check_some_succeed(history, results.stats), !trial);
   set_strict_only(checks["malformed-replies"] = check_reply_format(history), !trial);
-  if (!may_have_stopped(history, facts.tolerance)) {
+  if (checks.contains(budget_check) || may_have_stopped(history, facts.tolerance)) {
+    excuse_missing_data(workload);
+    // A poll that was cut short may have committed an offset that the history does not record.
+    workload.findings.erase("never-committed");
+    workload.findings.erase("forgotten-commit");
+    if (checks.contains(budget_check)) excuse_missing_data(checks[stats_check]);
+  } else {
     set_strict_only(checks["recovery"] = check_recovery(checker, whole_history), !facts.tolerance);
     if ((strict || facts.tolerance) && workload.count(finding_kind::lost) == 0)
       checks["final-state"] = check_final_state(checker, history, facts.tolerance);
   }
-  if (workload.verdict() == Verdict::valid && results.stats.empty())
+  if (workload.verdict() == Verdict::valid && results.stats.empty() &&
+      !checks.contains(budget_check))
     workload.add_strict_only("no-operations",
                              "no operation completed, so there is nothing to check.");
   find_causes(history, checks[causes_source]);
   if (!facts.was_explored) find_timeouts(history, checks[causes_source]);
 
-  results.passes_maelstrom = workload.verdict() == Verdict::valid;
+  results.passes_maelstrom =
+      workload.verdict() == Verdict::valid && checks[causes_source].count("refused-commit") == 0;
   if (strict) set_strict_only(workload, false);
   results.verdict = workload.verdict();
   for (auto& [name, result] : checks) {

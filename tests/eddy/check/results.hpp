@@ -36,9 +36,6 @@ StatsByOperation operation_stats(const Checker& checker, const History& history)
 /// Adds up ok, fail and info.
 OperationStats sum_of(const StatsByOperation& stats);
 
-/// Remarks that do not affect a verdict, by topic. A search keeps the first on each topic.
-using Notes = std::map<std::string, std::string>;
-
 /// The results of all checks of one history.
 struct HistoryResult {
   Verdict verdict = Verdict::valid;            ///< the worst verdict of any check

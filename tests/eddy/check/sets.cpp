@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "tests/eddy/check/checker.hpp"
-#include "tests/eddy/check/propagation.hpp"
 
 namespace eddy {
 namespace {
@@ -80,10 +79,14 @@ class ElementScanner {
     if (completion.value.is_array())
       for (const Json& value : completion.value)
         on_present(invocation, completion, element_of(value));
-    for (Element& element : elements_)
-      if (element.added && element.last_reader != &completion &&
+    for (Element& element : elements_) {
+      // A write that timed out may only just have taken effect. check_final_state() decides.
+      const bool is_new = invocation.phase == Phase::agreement && element.known &&
+                          element.known->phase != Phase::main;
+      if (element.added && element.last_reader != &completion && !is_new &&
           is_after(&invocation, element.last_absent))
         element.last_absent = &invocation;
+    }
   }
 
   void on_present(const Op& invocation, const Op& completion, Element& element) {
@@ -231,29 +234,6 @@ CheckResult check_g_set(const History& history, const CheckOptions& options) {
   }
 }
 
-/// A node must return an acknowledged value once it has been connected to the acknowledging node
-/// for 5 s, or for 2 s if there is no partition.
-CheckResult check_value_propagation(const History& history, const NetworkInfo& network) {
-  StaleReads stale(history, network, 5s, 2s);
-  Interner numbers;
-  std::vector<std::pair<const Op*, std::size_t>> acknowledged;  // with the number of the value
-  for (const auto& [invocation, completion] : completed_operations(history)) {
-    if (completion.type != OpType::ok) continue;
-    if (completion.f == "broadcast")
-      acknowledged.emplace_back(&completion, numbers.intern(completion.value));
-    if (completion.f != "read") continue;
-    std::vector<bool> was_read(numbers.size() + completion.value.size());
-    for (const Json& value : completion.value) was_read[numbers.intern(value)] = true;
-    for (const auto& [known, number] : acknowledged) {
-      if (was_read[number] || !stale.must_see(invocation, known->time_ns, known->node)) continue;
-      stale.add(invocation, Sentence("did not read value {}, which {} had acknowledged at {}",
-                                     mention_value(known->value), mention(*known, known->node),
-                                     format_seconds(known->time_ns)));
-    }
-  }
-  return stale.result;
-}
-
 std::vector<KeyedElement> set_elements(const Op& op) {
   if (op.f != "read") return {KeyedElement{nullptr, op.value}};
   std::vector<KeyedElement> elements;
@@ -269,8 +249,7 @@ Checker broadcast_checker() {
           .operation_names = {"broadcast"},
           .marks_final_reads = true,
           .check = std::bind_front(check_set_full, "broadcast"),
-          .elements_of = set_elements,
-          .check_propagation = check_value_propagation};
+          .elements_of = set_elements};
 }
 
 Checker g_set_checker() {

@@ -48,12 +48,16 @@ int show_schedule(const ExploredTest& test, const Schedule& schedule, const std:
   const Strings deviations = run_schedule(test, schedule).log.deviations;
   std::cout << labeled_line("schedule", to_string(schedule));
   for (const std::string& sentence : deviations) std::cout << "  - " << sentence << '\n';
+  FaultCounts faults;
+  for (const Choice& choice : schedule)
+    if (const auto fault = fault_of(choice.deviation)) ++faults[*fault];
   DriverLog log;
   return run_and_show(test, {.store = store,
                              .no_shrink = true,
                              .driver = make_driver(test, schedule, log),
                              .again = schedule_command(test, schedule),
-                             .deviations = deviations});
+                             .deviations = deviations,
+                             .faults = faults});
 }
 
 /// Explores the test, and shows the smallest failure. Returns the exit status.
@@ -117,10 +121,10 @@ RunCommand explore_command(CLI::App& app) {
   TestOptions& options = arguments->options;
   options.workload = "";  // required
   app.allow_extras();
-  add_test_options(
-      app, options,
-      {"--workload", "--bin", "--simulate", "--lockstep", "--env", "--node-count", "--concurrency",
-       "--topology", "--crash-tolerance", "--strict", "--quiescent", "--consistency-models"});
+  add_test_options(app, options,
+                   {"--workload", "--bin", "--simulate", "--lockstep", "--env", "--node-count",
+                    "--concurrency", "--topology", "--crash-tolerance", "--strict", "--quiescent",
+                    "--message-budget", "--consistency-models"});
   add_faults(app, options.faults, explorable_faults(), "faults that schedules may contain");
   add_number(app, "--seed", "N", options.seed, "seed for the script and the nodes (default: 0)", 0,
              UINT64_MAX);

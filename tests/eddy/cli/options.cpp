@@ -132,6 +132,8 @@ void add_checking_options(CLI::App& app, TestOptions& test) {
       ->default_function(
           [&] { return test.availability ? fmt::to_string(*test.availability) : ""; });
   add_switch(app, "--strict", test.strict, "test more strictly than Maelstrom");
+  add_number(app, "--message-budget", "FACTOR", test.message_budget,
+             "multiply the number of messages after which a test is stopped", 0.01);
   add_switch(app, "--quiescent", test.quiescent,
              "require the nodes to stop sending within 60 s of the last operation");
   add_list(app, "--consistency-models", "MODEL", test.consistency_models,

@@ -24,6 +24,20 @@ void log_network_event(const TestOptions& options, const NetworkEvent& event, Ti
                            event.message_id, dump_json(event.message));
 }
 
+/// Returns a note on those of the faults that the challenges never inject, or "". Only six
+/// workloads have challenges.
+std::string note_on_faults(const std::string& workload, FaultCounts faults) {
+  if (contains(Strings{"unique-ids", "broadcast", "g-counter", "txn-rw-register"}, workload))
+    faults.erase(FaultKind::partition);
+  else if (workload != "echo" && workload != "kafka")
+    return "";
+  Strings names;
+  for (const auto& [fault, count] : faults) names.push_back(fault_spec(fault).name);
+  if (names.empty()) return "";
+  return labeled_line("note", "this test has faults that the challenges for {} never inject: {}",
+                      workload, join(names, ", "));
+}
+
 /// A trial, and the directory that stores its files.
 class SavedTrial {
  public:
@@ -104,6 +118,10 @@ class SavedTrial {
 
   /// Prints the excerpt of the timeline, the command, and the path of the report.
   void show_details() const {
+    if (!trial_.result.passed())
+      std::cout << note_on_faults(test_.options.workload, options_.driver
+                                                              ? options_.faults
+                                                              : count_effective_faults(trial_));
     for (const std::string& line : excerpt_) std::cout << line << '\n';
     std::cout << labeled_line("again", options_.again)
               << labeled_line("report", "{}/report.html (open it in a browser)",

@@ -276,7 +276,8 @@ RunCommand suite_command(CLI::App& app) {
   add_switch(app, "--json", options->json, "print the results as JSON");
   add_store_option(app, options->store);
   add_test_options(app, options->test,
-                   {"--simulate", "--lockstep", "--env", "--quiescent", "--crash-tolerance"});
+                   {"--simulate", "--lockstep", "--env", "--quiescent", "--message-budget",
+                    "--crash-tolerance"});
   return [options](const Strings&) {
     if (options->programs.empty() && options->bin_dir.empty())
       options->bin_dir = solutions_directory();

@@ -215,7 +215,7 @@ RunCommand fuzz_command(CLI::App& app) {
   arguments->limits.time_s = 60;
   add_test_options(app, options,
                    {"--workload", "--bin", "--simulate", "--lockstep", "--env", "--crash-tolerance",
-                    "--quiescent", "--consistency-models"});
+                    "--quiescent", "--message-budget", "--consistency-models"});
   app.get_option("--consistency-models")
       ->description(
           "models that transactions must satisfy (default: read-committed for\ntxn-rw-register, "

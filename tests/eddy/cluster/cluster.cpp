@@ -11,18 +11,6 @@ namespace {
 /// As in Maelstrom, the client that sends `init` stays connected briefly after the reply.
 constexpr Time init_client_linger = 20ms;
 
-constexpr const char* duplicate_init_ok_advice =
-    "Remove the `init_ok` from your own handler: the library already sends one";
-
-/// The maximum number of messages that may be queued for one receiver.
-constexpr std::size_t max_queued = 250'000;
-
-/// A much shorter queue also counts as a flood if one message is repeated `max_repeats` times among
-/// `max_flood_sample` new ones.
-constexpr std::size_t suspicious_queued = 5000;
-constexpr std::size_t max_repeats = 500;
-constexpr std::size_t max_flood_sample = 5000;
-
 }  // namespace
 
 Cluster::Cluster(EventLoop& loop, Network& network, Strings ids, const MakeHost& make_host)
@@ -66,7 +54,7 @@ void Cluster::restart(const std::string& id) {
   member.host->start();
   member.state = NodeState::starting;
   member.silenced = false;
-  member.wrong_reply.clear();
+  member.last_output.clear();
   network_.set_status(id, Network::Status::up);
   set_init_timeout(member);
   network_.send(
@@ -76,10 +64,15 @@ void Cluster::restart(const std::string& id) {
 void Cluster::set_init_timeout(Member& member) {
   loop_.cancel(member.init_timeout);
   member.init_timeout = loop_.after(10s, [&member] {
-    std::string hint = "does it flush its output, and end each message with a newline?";
-    if (!member.wrong_reply.empty()) hint = "in_reply_to must be 1, and src the node's own id";
-    member.host->fail(fmt::format("did not reply to init within 10 s\n  ({})", hint),
-                      member.wrong_reply);
+    const std::string sent = member.last_output.empty()
+                                 ? "printed no complete line"
+                                 : "last sent " + escape_controls(abbreviate(member.last_output));
+    member.host->fail(
+        fmt::format("did not reply to init within 10 s: it {}{}\n  (a reply has the node's "
+                    "own `src` and `in_reply_to: 1`, ends with a newline, and must be flushed)",
+                    sent,
+                    member.host->has_read_all() ? "" : ", and has input that it has not read"),
+        "", FailureKind::bad_start);
   });
 }
 
@@ -120,20 +113,13 @@ Violations Cluster::violations() const {
   return all;
 }
 
-Strings Cluster::notes() const {
-  Strings notes;
-  std::set<std::string> seen;  // all nodes run the same program, so skip repeats
-  bool has_exception = false;
+Notes Cluster::notes() const {
+  Notes notes = notes_;  // all nodes run the same program, so one note on each topic is enough
   for (const auto& [id, member] : members_) {
-    const std::string& exception = member.host->log().first_exception();
-    if (!exception.empty() && !std::exchange(has_exception, true))
-      notes.push_back(id + " logged an " + abbreviate(exception));
-    const std::string note = member.host->note();
-    if (!note.empty() && seen.insert(note).second) notes.push_back(id + ' ' + note);
-    if (member.sent_init_ok_twice)
-      notes.push_back(id +
-                      " replied to `init` twice. Maelstrom may ignore all its further output. " +
-                      duplicate_init_ok_advice);
+    if (const std::string& line = member.host->log().first_exception(); !line.empty())
+      notes.emplace("exception", id + " logged: " + escape_controls(abbreviate(line)));
+    if (const std::string note = member.host->note(); !note.empty())
+      notes.emplace("host", id + ' ' + note);
   }
   return notes;
 }
@@ -151,12 +137,21 @@ void Cluster::handle_input(Member& member, const Message& message) {
 }
 
 void Cluster::handle_output(Member& member, Message message) {
-  if (drops_late_replies_ && network_.removed_at(message.dest)) return;
   NodeHost& sender = *member.host;
+  if (drops_late_replies_ &&
+      (network_.removed_at(message.dest) || network_.removed_at(message.src))) {
+    notes_.emplace(
+        "late-reply",
+        sender.id() +
+            " served a client that had left. Maelstrom would ignore all its further output");
+    return;
+  }
   if (!member.silenced) silence_if_misbehaving(member, message);
   if (member.silenced) return;
   if (!member.awaits_init_ok() && message.dest == init_client) {
-    member.sent_init_ok_twice = true;
+    notes_.emplace(
+        "init-ok-twice",
+        sender.id() + " replied to `init` twice. Maelstrom may ignore all its further output");
     return;
   }
   if (message.dest == init_client) {
@@ -165,41 +160,15 @@ void Cluster::handle_output(Member& member, Message message) {
       member.state = NodeState::replied;
       member.initialized = loop_.now();
       loop_.cancel(member.init_timeout);
-    } else {
-      member.wrong_reply = dump_json(message);
     }
   }
+  if (member.awaits_init_ok()) member.last_output = dump_json(message);
   for (const std::string& name : {message.src, message.dest})
     if (!network_.has_endpoint(name))
       sender.fail(fmt::format("sent a message with an unknown `{}`: '{}'{}",
                               name == message.src ? "src" : "dest", name, maelstrom_continues),
-                  dump_json(message));
-  if (message.src != sender.id()) violations_.spoofed_senders.try_emplace(sender.id(), message);
-  check_for_flood(sender, message);
+                  dump_json(message), FailureKind::bad_address);
   network_.send(std::move(message));
-}
-
-void Cluster::check_for_flood(NodeHost& sender, const Message& message) {
-  const std::string& dest = message.dest;
-  std::size_t waiting = network_.queued_for(dest);
-  const auto fail = [&](const std::string& details) {
-    const std::string queue = fmt::format("{} messages are queued for {}", waiting, dest);
-    sender.fail("flooded the network: " + queue + details, dump_json(message), FailureKind::flood);
-  };
-  if (waiting > max_queued) fail("");
-  if (const auto receiver = members_.find(dest); receiver != members_.end())
-    waiting += receiver->second.host->unread_messages();
-  if (waiting < suspicious_queued) return;
-  Json body = message.body;
-  if (body.is_object()) body.erase("msg_id");
-  if (++flood_sample_[dest + dump_json(body)] == max_repeats)
-    fail(
-        fmt::format(", and it has just been sent the same `{}` {} times\n"
-                    "  (forward each message only once, and wait before you retry)",
-                    abbreviate(std::string(type_of(body))), max_repeats));
-  if (++flood_sample_size_ < max_flood_sample) return;
-  flood_sample_.clear();
-  flood_sample_size_ = 0;
 }
 
 /// Silences the node if Maelstrom would stop listening to it after this message.
@@ -212,12 +181,13 @@ void Cluster::silence_if_misbehaving(Member& member, const Message& message) {
   };
   const bool is_empty_line = message.src.empty() && message.dest.empty();
   if (is_empty_line && member.awaits_init_ok())
-    member.host->fail("printed an empty line before it replied to `init`" + maelstrom_continues);
+    member.host->fail("printed an empty line before it replied to `init`" + maelstrom_continues, "",
+                      FailureKind::bad_output);
   if (is_empty_line)
     return silence("printed an empty line", "End each message with one newline, not two");
   if (message.dest == init_client && !member.awaits_init_ok() &&
       now - member.initialized > init_client_linger)
-    return silence("replied to `init` a second time", duplicate_init_ok_advice);
+    return silence("replied to `init` a second time", "Send `init_ok` only once");
   for (const std::string& name : {message.src, message.dest}) {
     const auto left_at = network_.removed_at(name);
     if (!left_at) continue;
@@ -240,7 +210,8 @@ void Cluster::handle_init_reply(const Message& reply) {
   const auto entry = members_.find(reply.src);
   if (entry == members_.end() || entry->second.state != NodeState::replied) return;
   if (type_of(reply.body) != "init_ok")
-    entry->second.host->fail("did not reply to init with init_ok", dump_json(reply));
+    entry->second.host->fail("did not reply to init with init_ok", dump_json(reply),
+                             FailureKind::bad_start);
   entry->second.state = NodeState::up;
   deliver_waiting(entry->second);
   network_.deliver_backlog(entry->first);

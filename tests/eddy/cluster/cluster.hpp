@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/eddy/check/findings.hpp"
 #include "tests/eddy/cluster/network.hpp"
 #include "tests/eddy/cluster/node_host.hpp"
 
@@ -26,8 +27,6 @@ struct SilencedNode {
 /// Violations of the protocol that do not end a test.
 struct Violations {
   std::vector<SilencedNode> silenced;
-  /// The first message that each node sent with another's `src`. Maelstrom allows this.
-  std::map<std::string, Message> spoofed_senders;
   std::map<std::string, std::string> sanitizer_reports;  ///< by node
 };
 
@@ -60,7 +59,7 @@ class Cluster {
   bool all_are_up() const;
   Violations violations() const;
   /// Returns warnings about the nodes for the user.
-  Strings notes() const;
+  Notes notes() const;
 
  private:
   enum class NodeState {  // in the order of a start
@@ -77,9 +76,8 @@ class Cluster {
     bool is_crash_stopped = false;  ///< it stays dead
     bool silenced = false;          ///< its output is ignored
     std::vector<Message> waiting;   ///< buffered until the node can handle them
-    std::string wrong_reply;        ///< the last invalid reply to `init`
+    std::string last_output;        ///< the last message that it sent while `init_ok` was due
     Time initialized{0};            ///< when it replied to `init`
-    bool sent_init_ok_twice = false;
     TimerId init_timeout = {};
 
     bool awaits_init_ok() const {
@@ -91,7 +89,6 @@ class Cluster {
   void handle_input(Member& member, const Message& message);
   void handle_output(Member& member, Message message);
   void silence_if_misbehaving(Member& member, const Message& message);
-  void check_for_flood(NodeHost& sender, const Message& message);
   void handle_init_reply(const Message& reply);
   void deliver_waiting(Member& member);
 
@@ -101,9 +98,7 @@ class Cluster {
   std::map<std::string, Member> members_;
   Violations violations_;
   bool drops_late_replies_ = false;
-  /// How often each message was recently sent to a receiver whose queue is long.
-  std::map<std::string, std::size_t> flood_sample_;
-  std::size_t flood_sample_size_ = 0;
+  Notes notes_;
   std::function<void()> on_ready_;
 };
 

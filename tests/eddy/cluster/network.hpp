@@ -139,8 +139,6 @@ class Network {
   /// Returns whether `id` was ever added, even if it has been removed since.
   bool has_endpoint(const std::string& id) const { return receivers_.contains(id); }
   std::optional<Time> removed_at(const std::string& id) const;
-  /// Returns the number of messages in flight to this receiver.
-  std::size_t queued_for(const std::string& id) const { return receivers_.at(id).queue.size(); }
   /// Returns the latency of the last message from this client.
   Time last_latency_of(const std::string& client) const {
     return receivers_.at(client).last_latency;
@@ -161,7 +159,6 @@ class Network {
   /// its sender received, so removing one request rarely changes the delays of others.
   void reseed(Random random);
 
-  void set_latency(Latency latency) { options_.latency = latency; }
   LinkFaults& faults() { return faults_; }
   const Traffic& traffic() const { return traffic_; }
   void observe(Observer observer) { observer_ = std::move(observer); }

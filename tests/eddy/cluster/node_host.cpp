@@ -21,11 +21,16 @@ bool is_routine(const std::string& line) {
          (contains(line, " Node ") && line.ends_with(" initialized"));
 }
 
-bool begins_sanitizer_report(const std::string& line) {
-  return line == "WARNING: DATA RACE" ||
-         (contains(line, "Sanitizer: ") &&
-          (contains(line, "WARNING: ") || contains(line, "ERROR: "))) ||
-         (contains(line, ": runtime error: ") && !contains(line, "panic"));
+/// Whether the line has the exact form in which a sanitizer or Go's race detector begins a report.
+bool begins_sanitizer_report(const std::string& line, const std::string& previous) {
+  static const std::regex race(R"(WARNING: (DATA RACE|ThreadSanitizer: .* \(pid=\d+\)))");
+  static const std::regex other(
+      R"((==\d+== ?(ERROR|WARNING): \w+Sanitizer|)"
+      R"([^:]+\.(c|cc|cpp|cxx|h|hh|hpp|tcc):\d+:\d+: runtime error): .*)");
+  constexpr std::size_t max_bytes = 1000;  // std::regex is slow and recursive
+  if (previous == "==================") return std::regex_match(line.substr(0, max_bytes), race);
+  return (contains(line, "Sanitizer") || contains(line, "runtime error")) &&
+         std::regex_match(line.substr(0, max_bytes), other);
 }
 
 /// Returns the place in the source that a line of a stack trace names, or "".
@@ -36,16 +41,21 @@ std::string place_in(const std::string& line) {
   return std::regex_search(text, match, place) ? match.str() : "";
 }
 
-/// Whether the line looks like an uncaught error in a common language.
-bool is_error(const std::string& line) {
-  for (const char* start : {"panic: ", "fatal error: ", "error: ", "  what(): "})
-    if (line.starts_with(start)) return true;
+/// Whether the line names an exception or a panic in a common language.
+bool is_exception(const std::string& line) {
   if (line.starts_with(' ') || line.starts_with('\t')) return false;  // part of a stack trace
-  for (const char* part : {"Error:", "Exception:", "Exception in thread ", "panicked at ",
-                           "ssertion ", "broken invariant: "})
+  for (const char* part : {"Error:", "Exception:", "panic: ", "panicked at "})
     if (contains(line, part)) return true;
-  return line.ends_with("Error") || line.ends_with("Error)") || line.ends_with("Exception") ||
-         begins_sanitizer_report(line);
+  return line.ends_with("Error") || line.ends_with("Error)") || line.ends_with("Exception");
+}
+
+/// Whether the line is worth quoting if the node dies.
+bool is_error(const std::string& line) {
+  for (const char* start : {"fatal error: ", "error: ", "  what(): ", "Exception in thread "})
+    if (line.starts_with(start)) return true;
+  return is_exception(line) || begins_sanitizer_report(line, "") ||
+         contains(line, "broken invariant: ") ||
+         (contains(line, "ssertion ") && !line.starts_with(' '));
 }
 
 /// Returns the index of the last error, or else of the last line.
@@ -90,10 +100,13 @@ void NodeLog::write(std::string_view text) {
     const std::string line = std::exchange(unfinished_, {});
     if (options_.show) std::cerr << fmt::format("{}: {}\n", node_, line);
     if (is_routine(line)) continue;
-    const std::size_t exception = line.find("uncaught exception while handling ");
-    if (first_exception_.empty() && exception != std::string::npos)
-      first_exception_ = line.substr(exception);
-    if (sanitizer_report_.empty() && begins_sanitizer_report(line))
+    const std::size_t uncaught =
+        line.find("uncaught exception");  // after the node library's prefix
+    if (first_exception_.empty() && uncaught != std::string::npos)
+      first_exception_ = line.substr(uncaught);
+    if (first_exception_.empty() && is_exception(line)) first_exception_ = line;
+    if (sanitizer_report_.empty() &&
+        begins_sanitizer_report(line, last_lines_.empty() ? "" : last_lines_.back()))
       sanitizer_report_ = abbreviate(line);
     if (!sanitizer_report_.empty() && report_place_.empty() && !contains(line, "/runtime/") &&
         !contains(line, "sanitizer"))
@@ -134,15 +147,15 @@ void NodeHost::fail(const std::string& cause, const std::string& line, FailureKi
     text += "\n  the end of its log:\n    " + join(log_lines, "\n    ");
   NodeFailure failure(id_, text, kind);
   if (kind == FailureKind::death)
-    failure.cause = cause + (log_lines.empty() ? "" : identify_crash(log_lines, error));
+    failure.fingerprint = std::hash<std::string>()(
+        cause + (log_lines.empty() ? "" : identify_crash(log_lines, error)));
   throw failure;
 }
 
 void NodeHost::fail_exit(int status, const std::string& unfinished_line) {
   // SIGKILL comes from the kernel, or from eddy after the node has closed its output.
   const bool is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-  fail(is_killed ? "closed its standard output, or was killed (out of memory?)"
-                 : describe_exit(status),
+  fail(is_killed ? "closed its standard output, or was killed" : describe_exit(status),
        unfinished_line, FailureKind::death);
 }
 
@@ -163,11 +176,11 @@ Message NodeHost::parse_output(const std::string& line) {
     std::string cause = fmt::format("printed a line that is not a message: {}", error.what());
     if (!line.starts_with('{'))
       cause += "\n  standard output is for messages only: print other text to standard error";
-    fail(cause + maelstrom_continues, line);
+    fail(cause + maelstrom_continues, line, FailureKind::bad_output);
   }
   if (has_trailing_text && note_.empty())
     note_ =
-        "printed more than one value on a line (are two threads printing at once?); as in "
+        "printed more than one value on a line; as in "
         "Maelstrom, only the first counts: " +
         abbreviate(line);
   return message;

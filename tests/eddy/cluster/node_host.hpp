@@ -18,27 +18,26 @@
 
 namespace eddy {
 
-/// The failures that diagnosis and shrinking treat specially.
 enum class FailureKind {
   death,
-  stuck,  ///< blocked, or in an infinite loop
-  flood,
+  stuck,       ///< blocked, or in an infinite loop
+  flood,       ///< more input or output than eddy can buffer
+  bad_output,  ///< a line that is not a message
+  bad_address,
+  bad_start,  ///< no valid reply to `init` or to a setup request
   other
 };
 
 /// A node exited, failed to start, or violated the protocol. what() is a message for the user.
 struct NodeFailure : std::runtime_error {
-  /// `text` follows the node's name. Details that vary between trials must come after a colon, a
-  /// semicolon or a newline.
-  NodeFailure(const std::string& id, const std::string& text, FailureKind how = FailureKind::other)
-      : std::runtime_error("node " + id + ' ' + text),
-        kind(how),
-        node(id),
-        cause(text.substr(0, text.find_first_of(":;\n"))) {}
+  /// `text` follows the node's name.
+  NodeFailure(const std::string& id, const std::string& text, FailureKind how)
+      : std::runtime_error("node " + id + ' ' + text), kind(how), node(id) {}
 
   FailureKind kind;
   std::string node;
-  std::string cause;  ///< the text without its details, and which crash it was; shrinking keeps it
+  /// Tells deaths apart: a hash of the exit, the logged error and its place in the source.
+  std::size_t fingerprint = 0;
 };
 
 /// Appended to the cause of a failure for which Maelstrom does not end the test.
@@ -72,7 +71,7 @@ class NodeLog {
            (contains(sanitizer_report_, report_place_) ? "" : " at " + report_place_);
   }
 
-  /// Returns the first line in which the node library logged an uncaught exception, or "".
+  /// Returns the first line that names an exception or a panic, or "".
   const std::string& first_exception() const { return first_exception_; }
 
  private:
@@ -120,8 +119,8 @@ class NodeHost {
 
   virtual void deliver(const Message& message) = 0;
 
-  /// Returns how many delivered messages are waiting for room in the node's input pipe.
-  virtual std::size_t unread_messages() const { return 0; }
+  /// Whether the node has read all its input, as far as the host can tell.
+  virtual bool has_read_all() const { return true; }
   /// Returns a warning to print after the node's name, or "".
   virtual std::string note() const { return note_; }
 

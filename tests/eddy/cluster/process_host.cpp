@@ -81,7 +81,8 @@ void ProcessHost::deliver(const Message& message) {
   pipes_->queue_input(format_input(message));
   const std::size_t waiting = pipes_->queued_bytes();
   if (waiting > max_unread_input_bytes)
-    fail(fmt::format("stopped reading its input: {} bytes are queued", waiting));
+    fail(fmt::format("stopped reading its input: {} bytes are queued", waiting), "",
+         FailureKind::flood);
   loop_.watch(pipes_->ends().input, POLLOUT, [this] { write_input(); });
 }
 
@@ -98,8 +99,8 @@ void ProcessHost::read_output() {
   if (output.find('\n', searched) != std::string::npos) {
     for (const std::string& line : take_lines(output)) on_message_(parse_output(line));
   } else if (output.size() > max_output_line_bytes) {
-    fail(fmt::format("printed more than {} bytes without a newline", max_output_line_bytes),
-         output);
+    fail(fmt::format("printed more than {} bytes without a newline", max_output_line_bytes), output,
+         FailureKind::flood);
   }
 }
 

@@ -25,7 +25,7 @@ class ProcessHost : public NodeHost {
   void pause() override;
   void resume() override;
   void deliver(const Message& message) override;
-  bool has_read_all() const {
+  bool has_read_all() const override {
     return !pipes_ || (pipes_->queued_bytes() == 0 && bytes_in(pipes_->ends().input) == 0);
   }
 

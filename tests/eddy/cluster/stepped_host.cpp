@@ -79,8 +79,7 @@ void SteppedHost::finish_step(Time now, Step step) {
   constexpr int max_steps_at_one_time = 1'000'000;
   steps_at_this_time_ = now > last_step_ ? 0 : steps_at_this_time_ + 1;
   if (steps_at_this_time_ > max_steps_at_one_time)
-    fail("never lets virtual time advance (does it keep sending messages to itself?)", "",
-         FailureKind::stuck);
+    fail("never lets virtual time advance", "", FailureKind::stuck);
   last_step_ = now;
   next_due_ = step.next_due;
   for (Message& message : step.output) on_message_(std::move(message));

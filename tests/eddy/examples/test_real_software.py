@@ -16,7 +16,7 @@ from test_tunnel import EDDY, skip_if_forbidden
 HERE = pathlib.Path(__file__).resolve().parent
 TEST = ("test --simulate --strict --concurrency 4n --rate 10 --latency 5 --time-limit 10 "
         "--nemesis-interval 3")
-VIOLATION = "not-linearizable|missing-key"
+VIOLATION = "not-linearizable|missing-key|wrong-refusal"
 INSTALL = "is not installed: run tests/eddy/scripts/setup_real_software.sh"
 
 

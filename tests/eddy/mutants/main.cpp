@@ -14,6 +14,7 @@
 #include "tests/eddy/cluster/tests/test_linked_host.hpp"
 #include "tests/eddy/examples/lin_kv/lin_kv.hpp"
 #include "tests/eddy/mutants/catalogue.hpp"
+#include "tests/eddy/run/tests/test_freshness.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/seeds.hpp"
@@ -98,6 +99,7 @@ std::string sweep(Hunt hunt) {
         eddy::SeedTests{eddy::resolve(hunt.test), hunt.kind}.test_for_seed(hunt.test.seed).options);
     const eddy::TrialResult& results = trial.result;
     std::set<std::string> anomalies = results.anomalies();
+    anomalies.merge(eddy::staleness_in(trial));
     if (trial.traffic.messages_per_operation() > hunt.max_messages) anomalies.insert("messages");
     if (trial.traffic.bytes_per_operation() > hunt.max_bytes) anomalies.insert("bytes");
     if (anomalies.empty() || results.status() == eddy::TrialResult::Status::inconclusive) continue;

@@ -9,7 +9,6 @@
 #include <tuple>
 #include <utility>
 
-#include "tests/eddy/check/faults.hpp"
 #include "tests/eddy/cluster/services.hpp"
 
 namespace eddy {
@@ -23,9 +22,9 @@ Json payload_of(const LoggedMessage& message) {
   return body;
 }
 
-/// Whether `value` occurs anywhere in `json`.
+/// Whether `value` occurs anywhere in `json`, even as a key.
 bool carries(const Json& json, const Json& value) {
-  if (json == value) return true;
+  if (json == value || json.contains(key_name(value))) return true;
   return json.is_structured() && std::any_of(json.begin(), json.end(), [&](const Json& part) {
            return carries(part, value);
          });
@@ -36,107 +35,46 @@ Time end_of_history(const Trial& trial) {
   return trial.history.empty() ? Time::max() : Time(trial.history.back().time_ns);
 }
 
-/// The cause of a finding, as inferred from the messages.
-struct Cause {
-  std::string text;                        ///< empty if there is no evidence
-  const LoggedMessage* message = nullptr;  ///< the message that the text refers to, if any
-};
-
-/// Describes how the last attempt to send a value failed, and when its link recovered.
-std::string describe_attempts(const std::vector<const LoggedMessage*>& attempts,
-                              const std::vector<FaultSpan>& faults, Time began) {
-  const LoggedMessage& last = *attempts.back();
-  if (last.lost.empty()) return "the message that carried it was still in flight at the end.";
-  const std::int64_t lost_ns = (last.lost[0] - began).count();
-  std::string text =
-      attempts.size() == 1
-          ? fmt::format("the message that carried it was lost at {}.", format_seconds(lost_ns))
-          : fmt::format("it was sent {} times between {} and {}, and lost each time.",
-                        attempts.size(), format_seconds((attempts[0]->sent - began).count()),
-                        format_seconds(lost_ns));
-  std::int64_t recovered_ns = 0;
-  for (const FaultSpan& fault : faults) {
-    if (!fault.overlaps(lost_ns, lost_ns) || !fault.has_ended()) continue;
-    const Json* const cut = find_ptr(fault.value, "cut");
-    const bool is_cut = cut && cut->get<Cut>().contains({last.src, last.dest});
-    if (is_cut || (fault.spec->has(FaultSpec::stops) && !fault.effect_on(last.dest).empty()))
-      recovered_ns = std::max(recovered_ns, fault.ended_ns);
-  }
-  if (recovered_ns == 0) return text;
-  return fmt::format("{} {} was reachable again at {}, but no node resent the value.", text,
-                     last.dest, format_seconds(recovered_ns));
+const Op& partner_of(const Trial& trial, const Op& op) {
+  return *pair_ops(trial.history)[&op - trial.history.data()].partner;
 }
 
-/// Explains why one of `nodes` lacks a value that was written.
-Cause explain_lost_value(const MessageLog& log, const Trial& trial, const Json& value,
-                         const Strings& nodes) {
+/// A fact about one message.
+struct Evidence {
+  std::string text;
+  const LoggedMessage* message = nullptr;  ///< null if there is no evidence
+};
+
+/// Finds the last message with the value that was sent to the reader's node before the read ended.
+/// Nodes may encode values in any way, so the lack of such a message means nothing.
+Evidence find_undelivered_value(const MessageLog& log, const Trial& trial, const Op& read,
+                                const Json& value) {
   const std::string text = dump_json(value);
-  std::map<std::string, Time> last_seen;  // when each node last sent or received the value
-  std::map<std::string, std::vector<const LoggedMessage*>> sent_to;
+  const Time read_at = trial.began + Time(std::max(read.time_ns, partner_of(trial, read).time_ns));
+  const LoggedMessage* last = nullptr;
+  bool was_written = false;  // until then, the same number means something else
   for (const LoggedMessage& message : log.messages()) {
-    if (message.sent - trial.began > end_of_history(trial)) break;
-    if (!contains(message.body, text)) continue;  // much faster than parsing
-    // If the sender never received the value, the same number means something else.
-    const bool is_server = message.traffic == Traffic::Kind::server;
-    if (is_server && !last_seen.contains(message.src)) continue;
-    if (!carries(payload_of(message), value)) continue;
-    last_seen[message.src] = std::max(last_seen[message.src], message.sent);
-    for (const Time time : message.received)
-      last_seen[message.dest] = std::max(last_seen[message.dest], time);
-    if (is_server) sent_to[message.dest].push_back(&message);
+    if (message.sent > read_at) break;
+    if (!contains(message.body, text) || !carries(payload_of(message), value)) continue;
+    was_written |= message.traffic == Traffic::Kind::client;
+    if (was_written && message.dest == read.node && message.traffic == Traffic::Kind::server)
+      last = &message;
   }
-
-  const std::vector<FaultSpan> faults = fault_spans(trial.history);
-  const bool is_silent =
-      std::ranges::count(log.messages(), Traffic::Kind::server, &LoggedMessage::traffic) ==
-      0;           // the finding says so already
-  Cause fallback;  // used unless a crash or a lost message explains the loss
-  for (const std::string& node : nodes) {
-    bool is_crash_stopped = false;
-    for (const FaultSpan& fault : faults) {
-      if (!fault.spec->has(FaultSpec::kills) || fault.effect_on(node).empty()) continue;
-      is_crash_stopped |= fault.spec->has(FaultSpec::permanent);
-      if (!last_seen.contains(node) || trial.began + Time(fault.began_ns) <= last_seen[node])
-        continue;
-      const std::string when = format_seconds(fault.began_ns);
-      if (fault.spec->has(FaultSpec::loses_unsynced) && !fault.value[node].empty())
-        return {fmt::format("{} lost value {} in a power failure at {}. It had not synced {}.",
-                            node, text, when, join<Strings>(fault.value[node], " "))};
-      return {fmt::format("{} lost value {} when it was killed at {}.", node, text, when)};
-    }
-    if (is_crash_stopped || last_seen.contains(node)) continue;
-
-    const std::string prefix = fmt::format("{} never received value {}: ", node, text);
-    const std::vector<const LoggedMessage*>& attempts = sent_to[node];
-    if (!attempts.empty()) {
-      const Cause cause = {prefix + describe_attempts(attempts, faults, trial.began),
-                           attempts.back()};
-      if (!cause.message->lost.empty()) return cause;
-      if (!fallback.message) fallback = cause;
-    }
-    if (fallback.text.empty() && !is_silent)
-      fallback.text =
-          fmt::format("{} lacks value {}, and no message to it contained that value.", node, text);
-  }
-  // The value may have been lost on its way to a node that would have forwarded it.
-  for (const auto& [relay, attempts] : sent_to)
-    if (!fallback.message && !fallback.text.empty() && !last_seen.contains(relay) &&
-        !attempts.empty() && !attempts.back()->lost.empty())
-      return {fmt::format("{} {} never received it either: {}", fallback.text, relay,
-                          describe_attempts(attempts, faults, trial.began)),
-              attempts.back()};
-  return fallback;
+  if (!last) return {};
+  return {fmt::format("The last message to {} that contained {} was sent at {}{}.", read.node, text,
+                      format_seconds((last->sent - trial.began).count()),
+                      last->received.empty() && !last->lost.empty() ? ", and was lost" : ""),
+          last};
 }
 
 /// Finds a stale reply of seq-kv to the reader's node: one during the read, or else the last one
 /// for some key, which the node may have kept.
-Cause explain_stale_read(const MessageLog& log, const Trial& trial, const Op& read) {
+Evidence find_stale_reply(const MessageLog& log, const Trial& trial, const Op& read) {
   const Time began = trial.began;
-  const Time invoked =
-      began + Time(pair_ops(trial.history)[&read - trial.history.data()].partner->time_ns);
+  const Time invoked = began + Time(partner_of(trial, read).time_ns);
   std::map<std::pair<std::string, Json>, Json> requests;  // by sender and msg_id
   std::map<Json, Json> newest;                            // by key
-  std::map<Json, Cause> stale;                            // by key
+  std::map<Json, Evidence> stale;                         // by key
   for (const LoggedMessage& message : log.messages()) {
     if (message.sent - began > Time(read.time_ns)) break;
     if (message.src != "seq-kv" && message.dest != "seq-kv") continue;
@@ -163,67 +101,10 @@ Cause explain_stale_read(const MessageLog& log, const Trial& trial, const Op& re
                               short_json(key), short_json(newest[key])),
                   &message};
   }
-  return stale.empty() ? Cause() : stale.begin()->second;
+  return stale.empty() ? Evidence() : stale.begin()->second;
 }
 
-/// Describes a request to a service that was never answered, if the node sent no later one of its
-/// type. That is how a node behaves that waits for replies without a timeout.
-std::string describe_abandoned_request(const MessageLog& log, const Trial& trial,
-                                       const std::string& node) {
-  std::map<std::string, std::pair<const LoggedMessage*, Json>> waiting;  // with msg_id, by type
-  for (const LoggedMessage& message : log.messages()) {
-    const bool is_request = message.src == node && contains(service_names, message.dest);
-    const bool is_reply = message.dest == node && contains(service_names, message.src);
-    Json body = is_request || is_reply ? parse_json(message.body) : Json();
-    if (is_request && body.contains("msg_id"))
-      waiting[std::string(type_of(body))] = {&message, body["msg_id"]};
-    if (is_reply && !message.received.empty())
-      std::erase_if(waiting,
-                    [&](const auto& it) { return it.second.second == body["in_reply_to"]; });
-  }
-  for (const auto& [type, request] : waiting)
-    if (const Time sent = request.first->sent - trial.began; sent < trial.main_phase_duration)
-      return fmt::format(" {}'s last `{}` to {}, at {}, got no reply, and was not retried.", node,
-                         type, request.first->dest, format_seconds(sent.count()));
-  return {};
-}
-
-/// Describes how far the send of a kafka message had come when a poll skipped it. The messages
-/// between nodes cannot say more, because values and offsets are the same small numbers.
-std::string explain_skip(const Trial& trial, const Explanation& skip) {
-  const Json& key = skip.sentence.key;
-  const Json& value = skip.sentence.value;
-  const std::vector<Operation> operations = completed_operations(trial.history);
-  const auto poll = std::ranges::find_if(operations, [&](const Operation& op) {
-    return op.completion.index == skip.sentence.op_indices.front();
-  });
-  const auto send = std::ranges::find_if(operations, [&](const Operation& op) {
-    return op.invocation.phase == Phase::main && op.invocation.f == "send" &&
-           op.invocation.value[0] == Json::array({"send", key, value});
-  });
-  if (poll == operations.end() || send == operations.end()) return {};
-  const Op* previous_poll = nullptr;
-  for (const Op& op : trial.history)
-    if (op.index < poll->invocation.index && op.f == "poll" &&
-        op.process == poll->invocation.process)
-      previous_poll = &op;
-  if (previous_poll && previous_poll->error_text().starts_with(refused_commit))
-    return " Like Maelstrom's, the client had dropped its previous poll, because `commit_offsets` "
-           "returned a definite error.";
-  const auto when = [&](Time time) {
-    return time < Time(poll->invocation.time_ns)   ? "before"
-           : time < Time(poll->completion.time_ns) ? "during"
-                                                   : "after";
-  };
-  const Time acknowledged(send->completion.time_ns);
-  return fmt::format(" {} received message {} {} the poll, and {}.", send->invocation.node,
-                     short_json(value), when(Time(send->invocation.time_ns)),
-                     send->completion.type == OpType::ok
-                         ? fmt::format("acknowledged it {} the poll", when(acknowledged))
-                         : "never acknowledged it");
-}
-
-/// If a node died, appends the last message that it received to the error.
+/// If a node died, adds the last message that it received to the error.
 void add_last_message(const MessageLog& log, TrialResult& result) {
   if (!result.ended_by(FailureKind::death) && !result.ended_by(FailureKind::stuck)) return;
   Explanation& failure = result.explanations.front();
@@ -233,6 +114,8 @@ void add_last_message(const MessageLog& log, TrialResult& result) {
         (!last || message.received.back() >= last->received.back()))
       last = &message;
   if (!last || last->src == init_client || log.unrecorded_count() > 0) return;
+  result.error.insert(std::min(result.error.find('\n'), result.error.size()),
+                      fmt::format(" (its last input had a body of {} bytes)", last->body_bytes));
   result.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
                               abbreviate(last->body));
   failure.sentence.text = result.error;
@@ -332,7 +215,7 @@ std::map<std::size_t, std::size_t> count_repeats(const Trial& trial, const Messa
 Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Kind>& kinds,
                        bool has_error) {
   constexpr std::size_t max_lines = 40;
-  if (lines.empty()) return {};
+  if (lines.size() <= 2 * max_lines) return lines;  // in a shrunk test, any line may matter
   const bool prefers_operations =
       std::ranges::count(kinds, TimelineEvent::operation) <= std::ptrdiff_t{max_lines / 2} ||
       std::ranges::max(kinds) < TimelineEvent::named;
@@ -371,32 +254,16 @@ Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Ki
 TrialResult diagnose(const Trial& trial, const MessageLog& log) {
   TrialResult result = trial.result;
   add_last_message(log, result);
-  if (!result.error.empty()) return result;
-  std::vector<Explanation>& explanations = result.explanations;
-
-  // The causes need every message, and the log has none from a silenced node.
-  const std::string silenced = finding_kind::silenced;
-  if (!log.is_complete() || std::ranges::count(explanations, silenced, &Finding::kind) > 0)
-    return result;
-  for (Explanation& explanation : explanations) {
-    const Json& value = explanation.sentence.value;
-    Cause cause;
-    if (explanation.symptom == Symptom::low_sum) {
-      const Op& read = *find_op(trial.history, explanation.sentence.op_indices.front());
-      cause = explain_stale_read(log, trial, read);
-    } else if (explanation.symptom == Symptom::missing_value) {
-      cause = explain_lost_value(log, trial, value, explanation.sentence.nodes);
-      if (cause.text.empty()) cause = explain_lost_value(log, trial, value, trial.test.nodes);
-    } else if (explanation.symptom == Symptom::skipped_message) {
-      explanation.sentence.text += explain_skip(trial, explanation);  // not necessarily the cause
-    }
-    const bool may_hang =
-        explanation.symptom == Symptom::low_sum || explanation.symptom == Symptom::no_answer;
-    if (may_hang && !explanation.sentence.nodes.empty())
-      explanation.sentence.text +=
-          describe_abandoned_request(log, trial, explanation.sentence.nodes.front());
-    explanation.cause = cause.text;
-    if (cause.message) explanation.message = cause.message->id;
+  if (!log.is_complete()) return result;
+  for (Explanation& each : result.explanations) {
+    if (each.symptom != Symptom::low_sum && each.symptom != Symptom::missing_value) continue;
+    const Op& read = *find_op(trial.history, each.sentence.op_indices.front());
+    const Evidence evidence = each.symptom == Symptom::low_sum
+                                  ? find_stale_reply(log, trial, read)
+                                  : find_undelivered_value(log, trial, read, each.sentence.value);
+    if (!evidence.message) continue;
+    each.sentence.text += ' ' + evidence.text;
+    each.message = evidence.message->id;
   }
   return result;
 }

@@ -3,17 +3,17 @@
 #include "tests/eddy/report/message_log.hpp"
 #include "tests/eddy/run/trial.hpp"
 
-// Explains a failure with the trial's messages, which checkers do not see: causes and a timeline.
+// Explains a failure with the trial's messages, which checkers do not see: evidence and a timeline.
 
 namespace eddy {
 
-/// Returns the trial's result, with causes inferred from its messages: why a value was lost, for
-/// example, or which message a node received last before it died. The status stays the same.
+/// Returns the trial's result, with facts from its messages: what became of a message with a
+/// missing value, for example, or which message a node received last before it died.
 TrialResult diagnose(const Trial& trial, const MessageLog& log);
 
 struct Timeline {
   Strings lines;
-  Strings excerpt;  ///< the most important lines, with "..." for gaps; usually at most 40
+  Strings excerpt;  ///< all of a short timeline, or about 40 important lines with "..." for gaps
 };
 
 /// The timeline of a trial with more messages has only those around the first violation.

@@ -32,7 +32,6 @@ Json explanation_json(const Explanation& explanation) {
   json.erase("strict-only");  // it is part of the explanation, even without --strict
   json["source"] = explanation.source;
   json["active-faults"] = explanation.active_faults;
-  if (!explanation.cause.empty()) json["cause"] = explanation.cause;
   return json;
 }
 
@@ -240,8 +239,12 @@ std::optional<SavedTest> read_saved_test(const fs::path& directory) try {
   for (const auto& [name, check] : results.items())
     if (name != workload_check && check.contains("findings"))
       for (const Json& finding : check["findings"])
-        saved.facts.checks[name].add(finding.value("kind", ""), finding.value("text", ""), {},
-                                     Verdict::invalid, finding.contains("strict-only"));
+        saved.facts.checks[name].add(
+            finding.value("kind", ""), finding.value("text", ""), {},
+            finding.contains("harmless") ? Verdict::valid
+            : name == budget_check       ? Verdict::unknown
+                                         : Verdict::invalid,
+            finding.contains("strict-only") || finding.contains("harmless"));
   return saved;
 } catch (const std::exception& error) {
   throw UsageError(error.what());

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -54,37 +53,6 @@ class ProgressMonitor {
   std::map<std::string, std::string> last_types_;  ///< of the messages to each node
   Clock::time_point shown_ = Clock::now();
   Time virtual_shown_ = loop_.now();
-};
-
-/// Notices nodes that answer each other's messages without end. Without latency, they keep each
-/// other busy, and a second of virtual time takes many to simulate.
-class PingPongDetector {
- public:
-  /// Call for each delivery. Returns true for a message whose link has carried hundreds like it, in
-  /// this window and the one before, and far more than clients have sent.
-  bool is_ping_pong(const NetworkEvent& event) {
-    constexpr Time window = 250ms;
-    if (event.time >= window_end_) {
-      suspects_ = std::exchange(busy_, {});
-      counts_.clear();
-      client_count_ = server_count_ = 0;
-      window_end_ = event.time + window;
-    }
-    constexpr std::size_t many = 300;
-    if (event.traffic == Traffic::Kind::client) ++client_count_;
-    if (event.traffic == Traffic::Kind::client || ++server_count_ < many) return false;
-    const Link link = {event.message.src, event.message.dest};
-    if (++counts_[link] < many + 5 * client_count_ || !busy_.insert(link).second) return false;
-    return suspects_.contains(link) && suspects_.contains({link.second, link.first});
-  }
-
- private:
-  Time window_end_{0};
-  std::size_t client_count_ = 0;
-  std::size_t server_count_ = 0;
-  std::map<Link, std::size_t> counts_;
-  std::set<Link> busy_;
-  std::set<Link> suspects_;  ///< busy in the previous window
 };
 
 }  // namespace eddy

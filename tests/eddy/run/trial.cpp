@@ -61,41 +61,31 @@ bool faults_explain(const Trial& trial, const HistoryResult& results) {
 
 /// Runs the checks that need more than the history.
 ChecksByName check_nodes_and_messages(const Trial& trial) {
-  const TestOptions& options = trial.test.options;
-  ChecksByName checks = {{availability_check, check_availability(trial)}};
+  ChecksByName checks;
+  if (trial.over_budget.empty())
+    checks[availability_check] = check_availability(trial);
+  else
+    checks[budget_check].add(budget_check,
+                             trial.over_budget + " To allow more, raise --message-budget.",
+                             Symptom::other, Verdict::unknown);
   for (const auto& [node, time, reason] : trial.violations.silenced)
     checks["late-replies"].add_strict_only(finding_kind::silenced, about_node(node, reason));
   for (const auto& [node, report] : trial.violations.sanitizer_reports)
     checks["sanitizers"].add_strict_only(
         "sanitizer", about_node(node, "logged " + report + "; its log has the details."));
-  CheckResult& spoofed_senders = checks["spoofed-senders"];
-  for (const auto& [node, first] : trial.violations.spoofed_senders) {
-    const std::string text = "sent a message with a spoofed `src`: " + abbreviate(dump_json(first));
-    spoofed_senders.add_strict_only("spoofed-senders", about_node(node, text));
-  }
   if (!trial.quiescent.value_or(true))
     checks["quiescence"].add(
         "quiescence",
         "nodes and services still sent messages 60 s after the last operation, which "
         "--quiescent forbids. Probes for a crashed node must back off to a few "
         "per second.");
-  // Only for partitions does the history record which links worked. Under targeted ones, a node may
-  // legitimately wait for them to heal.
-  const bool has_deadlines =
-      options.faults.empty() ||
-      (options.faults == FaultKinds{FaultKind::partition} && !options.targeted);
-  const auto& check_propagation = trial.test.spec->checker.check_propagation;
-  if (options.strict && has_deadlines && check_propagation)
-    checks["propagation"] =
-        check_propagation(without_final_writes(trial.history),
-                          {trial.test.nodes, glomers::from_ms(options.latency_ms)});
   return checks;
 }
 
 void add_notes_on_trial(const Trial& trial, HistoryResult& results) {
   Notes& notes = results.notes;
   add_notes(option_notes(trial.test), notes);
-  add_notes(trial.node_notes, notes);
+  notes.insert(trial.node_notes.begin(), trial.node_notes.end());
   if (results.passed() && !trial.was_explored)
     note_idle_faults(trial.test.options.possible_faults(), count_effective_faults(trial), notes);
   for (const auto& [f, stats] : results.stats)
@@ -106,23 +96,16 @@ void add_notes_on_trial(const Trial& trial, HistoryResult& results) {
       trial.test.options.has_fault(FaultSpec::kills))
     notes["weaker-tolerances"] =
         "if a crash may lose acknowledged data, pass --crash-tolerance survivors or none";
+  if (!results.passed() && trial.traffic.server_messages == 0 && trial.test.nodes.size() > 1 &&
+      trial.test.spec->checker.stores_data())
+    notes["no-traffic"] = "the nodes sent nothing to each other or to services";
   if (trial.was_busy())
     notes["was-busy"] = fmt::format("the machine was busy: latencies may be up to {} ms too high",
                                     std::lround(glomers::to_ms(trial.max_timer_delay)));
-  if (!results.passed() && results.passes_maelstrom && !trial.test.tolerance)
+  if (!results.passed() && results.passes_maelstrom && !trial.test.tolerance &&
+      trial.over_budget.empty())
     notes["maelstrom"] = fmt::format("Maelstrom would call this test valid: it does not report {}",
                                      join(results.anomalies(), ", "));
-}
-
-/// If the nodes never communicated, says so where the first finding involves several nodes or lacks
-/// data. Any other anomaly may have nothing to do with it.
-void explain_no_traffic(const Trial& trial, Explanation& first) {
-  const std::set<std::string> nodes(first.sentence.nodes.begin(), first.sentence.nodes.end());
-  const bool lacks_data = first.symptom == Symptom::low_sum ||
-                          first.symptom == Symptom::skipped_message || first.kind == "stale-read";
-  if (trial.traffic.server_messages == 0 && trial.test.nodes.size() > 1 &&
-      trial.test.spec->checker.stores_data() && (nodes.size() > 1 || lacks_data))
-    first.sentence.text += " The nodes sent nothing to each other or to services.";
 }
 
 }  // namespace
@@ -136,9 +119,7 @@ FaultCounts count_effective_faults(const Trial& trial) {
 }
 
 void add_notes(const Strings& texts, Notes& notes) {
-  constexpr std::size_t topic_size = 40;  // details such as a message come later
-  for (const std::string& text : texts)
-    notes.emplace(without_numbers(text).substr(0, topic_size), text);
+  for (const std::string& text : texts) notes.emplace(text, text);
 }
 
 void note_idle_faults(const FaultKinds& faults, const FaultCounts& effective, Notes& notes) {
@@ -158,7 +139,6 @@ TrialResult check_trial(const Trial& trial) {
                                       {test.options.consistency_models}, test.options.strict,
                                       facts)};
   result.is_explained_by_faults = !result.passed() && faults_explain(trial, result);
-  if (!result.passed()) explain_no_traffic(trial, result.explanations.front());
   add_notes_on_trial(trial, result);
   return result;
 }
@@ -191,7 +171,9 @@ std::string TrialResult::why() const {
 }
 
 std::string TrialResult::signature() const {
-  if (node_failure) return node_failure->cause;
+  if (node_failure)
+    return fmt::format("node failure {} {:x}", static_cast<int>(node_failure->kind),
+                       node_failure->fingerprint);
   if (explanations.empty()) return "";
   const Explanation& first = explanations.front();
   // The anomalies of a custom workload need not have names.
@@ -209,6 +191,20 @@ std::vector<const Op*> main_invocations(const Trial& trial) {
   for (const Op& op : trial.history)
     if (op.type == OpType::invoke && op.phase == Phase::main) invocations.push_back(&op);
   return invocations;
+}
+
+void Trial::cut_short(Time now, const std::string& why) {
+  over_budget = why;
+  if (main_phase_duration == 0s) main_phase_duration = now - began;
+  History pending;
+  for (const auto& [op, partner] : pair_ops(history))
+    if (op.type == OpType::invoke && !partner) pending.push_back(op);
+  for (Op& op : pending) {
+    op.index = std::ssize(history);
+    op.time_ns = (now - began).count();
+    op.type = OpType::info;
+    history.push_back(op);
+  }
 }
 
 double Trial::rate() const {

@@ -41,7 +41,8 @@ struct Trial {
   Test test;
   History history;
   Violations violations;
-  Strings node_notes;  ///< warnings about the nodes' behavior
+  Notes node_notes;         ///< warnings about the nodes' behaviour
+  std::string over_budget;  ///< describes the traffic if the budget of messages ended the trial
   Traffic traffic;
   /// Whether nodes and services stopped sending in the end, apart from probes for crashed nodes.
   /// Set only in virtual time, and only with --quiescent.
@@ -56,6 +57,8 @@ struct Trial {
 
   TrialResult result;
 
+  /// Sets `over_budget`, and completes the operations in flight with unknown outcomes.
+  void cut_short(Time now, const std::string& why);
   /// Returns the number of invocations per second.
   double rate() const;
   /// Whether the machine was too busy to measure latencies.
@@ -76,7 +79,7 @@ TrialResult check_trial(const Trial& trial);
 /// Returns the result of a trial that ended with this error, which may be a NodeFailure.
 TrialResult result_of_error(const Test& test, const std::exception& error);
 
-/// Adds each text as a note on a topic of its own. Texts that differ only in numbers share one.
+/// Adds notes about options. They never vary between trials, so each is its own topic.
 void add_notes(const Strings& texts, Notes& notes);
 
 /// Sets the note about those of the test's faults that are not among the `effective` ones, or

@@ -34,7 +34,7 @@ struct SeedLimits {
   /// No test begins after this much real time; 0 means no limit. Those that are running get as
   /// much time again, or at least `min_overtime_s`.
   double time_s = 0;
-  double min_overtime_s = 15;  ///< enough to detect a node that is stuck
+  double min_overtime_s = 60;  ///< enough to find that a node is stuck or talks in circles
 };
 
 struct SeedSearchResult : SearchResult {

@@ -95,10 +95,7 @@ class BrokenNode {
 
   void broadcast(const Message& request) {
     const Json& value = request.body.at("message");
-    if (has("slow-value"))
-      node_.after(3s, [this, value] { values_.push_back(value); });
-    else if (!has("dropped-value") || !now_and_then())
-      values_.push_back(value);
+    if (!has("dropped-value") || !now_and_then()) values_.push_back(value);
     if (has("garbage-read") && now_and_then()) values_.push_back("nobody's");
     node_.reply(request, {{"type", "broadcast_ok"}});
   }
@@ -251,7 +248,6 @@ const std::vector<std::string>& bug_names() {
                                                  "mixed-ids",
                                                  "reused-id",
                                                  "dropped-value",
-                                                 "slow-value",
                                                  "garbage-read",
                                                  "lost-update",
                                                  "reused-offset",

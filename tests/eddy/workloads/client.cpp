@@ -60,9 +60,12 @@ void send_setup(ClientPort& port, std::span<const ClientRequest> requests,
                 const std::function<void(std::optional<std::string>)>& done) {
   if (requests.empty()) return done(std::nullopt);
   port.rpc(requests[0].body, [=, &port](const RpcResult& result) {
-    if (!result.ok()) return done(result.error->what());
+    if (!result.value) return done(result.error->what());
     const Json& reply = *result.value;
-    const auto reason = why_malformed(reply, type_of(requests[0].body), requests[0].reply);
+    const std::string_view type = type_of(requests[0].body);
+    if (!result.ok())
+      return done(fmt::format("it replied to `{}` with {}", type, short_json(reply)));
+    const auto reason = why_malformed(reply, type, requests[0].reply);
     if (!reason.empty())
       return done(fmt::format("malformed reply: {}, got {}", reason, short_json(reply)));
     send_setup(port, requests.subspan(1), done);

@@ -46,18 +46,15 @@ Invocation poll_invocation() {
   return {"poll", Json::array({Json::array({"poll"})})};
 }
 
-/// Rewords the error of a poll to say that it came from the poll's commit.
-Completion blame_commit(Completion failed) {
-  if (!failed.error.is_array()) return failed;
-  const char* start = failed.error[0] == malformed_reply ? "`commit_offsets`: " : refused_commit;
-  failed.error[1] = start + failed.error[1].get<std::string>();
-  return failed;
-}
-
 /// A producer and consumer. Each poll continues where the last one ended, and commits the offsets
 /// that it reached. A crash sends nothing and completes as info, so that a new client takes over.
 class KafkaClient {
  public:
+  /// Maelstrom's client drops a poll whose commit is refused, but continues after it, which looks
+  /// like skipped messages. In a strict test, a new client takes over instead.
+  explicit KafkaClient(bool strict)
+      : on_refused_commit_(strict ? OnError::always_info : OnError::fail_if_definite) {}
+
   void operator()(const Invocation& invocation, ClientPort& port, OnDone done) {
     if (invocation.f == "send") return send(invocation, port, done);
     if (invocation.f == "poll") return poll(invocation, port, done);
@@ -71,9 +68,12 @@ class KafkaClient {
     const Json& message = invocation.value.at(0).at(2);
     ClientRequest request = {{{"type", "send"}, {"key", key_name(key)}, {"msg", message}},
                              {"offset", json_type::integer}};
-    send_request(port, invocation, std::move(request), done, [=](const Json& reply) {
+    send_request(port, invocation, std::move(request), done, [=, this, &port](const Json& reply) {
       const Json sent = Json::array({"send", key, Json::array({reply["offset"], message})});
-      done({OpType::ok, Json::array({sent})});
+      const Completion completion = {OpType::ok, Json::array({sent})};
+      if (!invocation.final) return done(completion);
+      // A probe also finds out whether the node still accepts commits.
+      commit({{key_name(key), reply["offset"]}}, invocation, completion, port, done);
     });
   }
 
@@ -89,14 +89,25 @@ class KafkaClient {
         if (!messages[key].empty()) commits[key] = offset;
       }
       if (commits.empty() || invocation.final) return done(polled);  // a probe only reads
-      polled.extra["commits"] = commits;
-      const auto fail = [done](Completion failed) { done(blame_commit(std::move(failed))); };
-      send_request(port, invocation, {.body = {{"type", "commit_offsets"}, {"offsets", commits}}},
-                   fail, [done, polled](const Json&) { done(polled); });
+      commit(commits, invocation, polled, port, done);
     };
     const ClientRequest request = {{{"type", "poll"}, {"offsets", next_offsets_}},
                                    {"msgs", records_by_key}};
     send_request(port, invocation, request, done, on_reply);
+  }
+
+  /// Commits the offsets, and then completes the operation with `success` or the commit's error.
+  void commit(const Json& offsets, const Invocation& invocation, const Completion& success,
+              ClientPort& port, OnDone done) const {
+    const ClientRequest request = {
+        {{"type", "commit_offsets"}, {"offsets", offsets}}, {}, on_refused_commit_};
+    send_request(port, invocation, request, [=](Completion completion) {
+      if (completion.type == OpType::ok) completion = success;
+      if (completion.error.is_array())
+        completion.error[1] = "`commit_offsets`: " + completion.error[1].get<std::string>();
+      completion.extra["commits"] = offsets;
+      done(completion);
+    });
   }
 
   /// Keys that stay assigned keep their offset. New ones start at 0 and not at the committed
@@ -120,6 +131,7 @@ class KafkaClient {
     });
   }
 
+  OnError on_refused_commit_;
   Offsets next_offsets_;  ///< where the next poll begins, for each assigned key
 };
 
@@ -264,7 +276,7 @@ class LogReader {
 Workload make_kafka(const WorkloadOptions& options) {
   const auto generator = std::make_shared<KafkaGenerator>(options);
   return {.next = std::bind_front(&KafkaGenerator::next, generator),
-          .client = KafkaClient(),
+          .client = KafkaClient(options.strict),
           .client_restart_interval = Time(30s) / options.worker_count,
           .observe = std::bind_front(&KafkaGenerator::observe, generator),
           .next_final = std::bind_front(&KafkaGenerator::next_final, generator),

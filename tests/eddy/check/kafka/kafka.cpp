@@ -5,7 +5,6 @@
 
 #include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/kafka/kafka_history.hpp"
-#include "tests/eddy/check/propagation.hpp"
 #include "tests/eddy/check/txn/cycles.hpp"
 
 namespace eddy {
@@ -130,20 +129,19 @@ void check_next(const std::string& what, const KafkaOperation& op, const KafkaMe
   Sentence sentence("{} {} {} (offset {}) right after {} (offset {})", op.client(),
                     what == "poll" ? "polled" : "sent", message.name(), to->first, last->value,
                     from->first);
-  Symptom symptom = Symptom::other;
   if (delta > 1) {
     Json skipped = Json::array();
     for (auto slot = std::next(from); slot != to; ++slot)
       skipped.push_back(slot->second.messages.front()->value);
     sentence.value = skipped.front();
-    if (what == "poll") symptom = Symptom::skipped_message;
     sentence += Sentence(" and skipped {}.", skipped);
   } else {
     sentence += ", but offsets must increase.";
   }
   if (last_op != &op) sentence += mention(*last_op->completion, "");
   // Other sends may come between those of a transaction.
-  result.add(kind, sentence, symptom, kind == "int-send-skip" ? Verdict::valid : Verdict::invalid);
+  result.add(kind, sentence, Symptom::other,
+             kind == "int-send-skip" ? Verdict::valid : Verdict::invalid);
 }
 
 /// poll-skip, nonmonotonic-poll, nonmonotonic-send: the messages that a process polls from a log
@@ -274,53 +272,69 @@ void find_late_inserts(const KafkaHistory& history, CheckResult& result) {
   }
 }
 
-/// never-committed: a node returned a higher committed offset than clients had committed.
-/// forgotten-commit: it returned none, although the process had committed one. A lower one is fine,
-/// as other clients may have committed it since. Many nodes return 0 or -1 to mean none.
+/// The `commit_offsets` that followed a poll, for one key.
+struct Commit {
+  const KafkaOperation* poll;
+  std::int64_t offset;
+
+  /// Whether this commit cannot take effect after the other one. Commits on different nodes may be
+  /// ordered either way.
+  bool precedes(const Commit& other) const {
+    return poll->ok() && poll->completion->node == other.poll->completion->node &&
+           poll->completion->index < other.poll->invocation->index;
+  }
+};
+
+Offsets commits_of(const KafkaOperation& op) {
+  Offsets offsets;
+  if (op.completion->final) return offsets;  // a probe only reads
+  for (const auto& [message, offset] : op.polls)
+    update_max(offsets, message->log->key, offset.value_or(0));
+  if (const Json* const attempted = find_ptr(op.completion->extra, "commits"))
+    for (const auto& [key, offset] : attempted->items())
+      if (is_int64(offset)) update_max(offsets, key, offset);
+  return offsets;
+}
+
+/// never-committed: a node listed a higher offset than any client had committed. forgotten-commit:
+/// it listed less than this client's last commit, and no other commit can have replaced that one.
+/// Many nodes list 0 or -1 to mean none.
+void check_listed_offset(const KafkaOperation& op, const KafkaLog& log, const Json& listed,
+                         const std::vector<Commit>& commits, CheckResult& result) {
+  const Commit* own = nullptr;
+  std::int64_t highest = 0;
+  for (const Commit& commit : commits) {
+    if (commit.poll->ok() && commit.poll->completion->process == op.completion->process)
+      own = &commit;
+    highest = std::max(highest, commit.offset);
+  }
+  const auto explains = [&](const Commit& commit) {
+    return listed == commit.offset && !(own && commit.precedes(*own));
+  };
+  if (std::ranges::any_of(commits, explains)) return;
+  const Sentence gave("`list_committed_offsets` gave {} {} for {}", op.client(),
+                      listed.is_null() ? "no offset" : "offset " + short_json(listed), log.name());
+  if (own && listed < own->offset)  // null is less than any number
+    result.add_strict_only(
+        "forgotten-commit",
+        Sentence("{}, although its {} had committed offset {}.", gave,
+                 mention(*own->poll->completion, "`commit_offsets`"), own->offset));
+  else if (listed > highest)
+    result.add_strict_only("never-committed", gave + ", although nobody had committed it.");
+  else if (!own && listed.is_number())
+    result.add_harmless("offset-without-commit", gave + ", although nobody had committed it.");
+}
+
 void find_wrong_commits(const KafkaHistory& history, CheckResult& result) {
-  std::map<std::string, std::set<std::int64_t>> commits;  // of all invoked polls, by key
-  bool all_known = true;  // false after a poll whose outcome is unknown
-  // By process and log: the last poll that committed, and its offset.
-  std::map<std::int64_t, std::map<const KafkaLog*, std::pair<const Op*, std::int64_t>>> committed;
+  std::map<std::string, std::vector<Commit>> commits;  // of the polls invoked so far, by key
   for (const auto& [op, is_end] : history.events) {
-    if (op->completion->final && !op->is_assign()) continue;  // such a poll commits nothing
+    const Json* const listed = find_ptr(op->completion->extra, "committed");
     if (!is_end) {
-      Offsets highest;
-      for (const auto& [message, offset] : op->polls)
-        update_max(highest, message->log->key, offset.value_or(0));
-      for (const auto& [key, offset] : highest) commits[key].insert(offset);
-      all_known &= op->ok() || op->completion->f != "poll";
-      continue;
+      for (const auto& [key, offset] : commits_of(*op)) commits[key].push_back({op, offset});
+    } else if (op->ok() && listed && listed->is_object()) {
+      for (const KafkaLog* log : op->assigned)
+        check_listed_offset(*op, *log, listed->value(log->key, Json()), commits[log->key], result);
     }
-    if (!op->ok()) continue;
-    auto& own = committed[op->completion->process];
-    for (const auto& [message, offset] : op->polls)
-      own[message->log] = {op->completion, offset.value_or(0)};
-    const Json* const extra = find_ptr(op->completion->extra, "committed");
-    if (!extra || !extra->is_object()) continue;
-    Json returned = *extra;
-    for (const auto& [key, offset] : extra->items()) {
-      const std::set<std::int64_t>& known = commits[key];
-      if (!all_known || !is_int64(offset) || known.contains(offset)) continue;
-      const Sentence sentence(
-          "`list_committed_offsets` gave {} offset {} for {}, although nobody had committed it.",
-          op->client(), offset, mention_log(key));
-      if (offset <= 0) {
-        result.add_harmless("offset-without-commit", sentence);
-        returned.erase(key);
-      } else if (known.empty() || offset > *known.rbegin()) {
-        result.add_strict_only("never-committed", sentence);
-      }
-    }
-    for (const KafkaLog* log : op->assigned)
-      if (own.contains(log) && !returned.contains(log->key))
-        result.add_strict_only(
-            "forgotten-commit",
-            Sentence("`list_committed_offsets` gave {} {} for {}, although its {} had committed "
-                     "offset {}.",
-                     op->client(),
-                     extra->contains(log->key) ? short_json(extra->at(log->key)) : "no offset",
-                     log->name(), mention(*own[log].first, "`commit_offsets`"), own[log].second));
   }
 }
 
@@ -405,23 +419,6 @@ CheckResult check_kafka(const History& history, const CheckOptions& options) {
   return result;
 }
 
-/// While all nodes are connected, a poll must return something for each key that has had a message
-/// beyond the polled offset for 3 s.
-CheckResult check_poll_propagation(const History& history, const NetworkInfo& network) {
-  const KafkaHistory kafka = read_kafka_history(history);
-  StaleReads stale(history, network, 3s, 3s);
-  for (const KafkaLag& lag : find_lags(kafka)) {
-    const auto has_key = [&](const KafkaRecord& each) { return each.message->log->key == lag.key; };
-    if (std::ranges::any_of(lag.poll->polls, has_key) ||
-        !stale.must_see(*lag.poll->invocation, lag.known_since_ns))
-      continue;
-    stale.add(*lag.poll->invocation,
-              Sentence("polled nothing from {}, where a new message had been waiting since {}",
-                       mention_log(lag.key), format_seconds(lag.known_since_ns)));
-  }
-  return stale.result;
-}
-
 std::vector<Json> kafka_keys(const Op& op) {
   std::vector<Json> keys;
   for (const Json& step : op.value) {
@@ -461,8 +458,7 @@ Checker kafka_checker() {
           .check = check_kafka,
           .keys_of = kafka_keys,
           .elements_of = kafka_elements,
-          .values_of = committed_offsets,
-          .check_propagation = check_poll_propagation};
+          .values_of = committed_offsets};
 }
 
 }  // namespace eddy

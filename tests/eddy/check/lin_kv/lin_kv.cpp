@@ -25,6 +25,13 @@ bool found_no_value(const Op& reply) {
   return reply.type == OpType::fail && reply.f != "write" && reply.is_missing_key();
 }
 
+/// Whether the reply says something about the key's value that Maelstrom ignores.
+bool is_overlooked(const Op& reply) {
+  const bool is_refused_cas =
+      reply.type == OpType::fail && reply.f == "cas" && reply.has_error("precondition-failed");
+  return found_no_value(reply) || (is_refused_cas && value_of(reply).is_array());
+}
+
 /// Checks the operations on one key.
 class KeyChecker {
  public:
@@ -50,7 +57,7 @@ class KeyChecker {
                  Symptom::other, Verdict::unknown);
       return {{"key", key_}, {"valid", "unknown"}, {"error", error.code}};
     }
-    const auto is_ignored = [](const auto& each) { return found_no_value(*each.first); };
+    const auto is_ignored = [](const auto& each) { return is_overlooked(*each.first); };
     if (std::ranges::any_of(ops_, is_ignored)) check_strictly(result);
     return nullptr;
   }
@@ -61,17 +68,19 @@ class KeyChecker {
     KeyChecker strict(key_);
     strict.ops_ = ops_;
     const LinearizabilityResult found = strict.search(/*strict=*/true);
-    if (found.verdict == Verdict::invalid)
-      result.add_strict_only("missing-key", strict.describe(found));
-    if (found.verdict == Verdict::unknown)
-      result.add("missing-key-unknown",
-                 Sentence("cannot check the key-does-not-exist replies for key {}: too many "
-                          "operations were in flight at once.",
-                          mention_key(key_)),
-                 Symptom::other, Verdict::unknown, /*strict_only=*/true);
+    if (found.verdict == Verdict::invalid) {
+      const Op& stuck = *strict.completions_[*found.stuck];
+      result.add_strict_only(found_no_value(stuck) ? "missing-key" : "wrong-refusal",
+                             strict.describe(found));
+    } else if (found.verdict == Verdict::unknown) {
+      result.add_harmless("unchecked-refusals",
+                          Sentence("the refusals for key {} were not checked: too many operations "
+                                   "were in flight at once.",
+                                   mention_key(key_)));
+    }
   }
 
-  /// Maelstrom ignores replies that say the key has no value. If `strict`, they count as reads.
+  /// If `strict`, the replies that Maelstrom overlooks count as reads.
   LinearizabilityResult search(bool strict) {
     for (const auto& [op, partner] : ops_) add_operation(*op, partner, strict);
     return check_linearizability(operations_, values_.intern(nullptr));
@@ -87,10 +96,13 @@ class KeyChecker {
     if (indefinite_processes_.contains(op.process))
       throw UncheckableHistory("process-reused",
                                client_of(op) + " continued after an unknown outcome on this key");
-    if (strict && partner && found_no_value(*partner)) {
-      operations_.push_back({RegisterOperation::Kind::read, values_.intern(nullptr), 0,
-                             static_cast<std::size_t>(op.index),
-                             static_cast<std::size_t>(partner->index)});
+    if (strict && partner && is_overlooked(*partner)) {
+      RegisterOperation read = {RegisterOperation::Kind::read, values_.intern(nullptr)};
+      if (!found_no_value(*partner))
+        read = {RegisterOperation::Kind::refused_cas, 0, to_register_operation(*partner).from};
+      read.call = static_cast<std::size_t>(op.index);
+      read.ret = static_cast<std::size_t>(partner->index);
+      operations_.push_back(read);
       completions_.push_back(partner);
     }
     if (partner && partner->type == OpType::fail) {
@@ -144,6 +156,8 @@ class KeyChecker {
     if (stuck.kind == RegisterOperation::Kind::read)
       seen = fmt::format("read {} from", short_json(values_.value(stuck.value)));
     if (op.type == OpType::fail) seen = "got key-does-not-exist for";
+    if (stuck.kind == RegisterOperation::Kind::refused_cas)
+      seen = fmt::format("was refused a cas from {} on", short_json(values_.value(stuck.from)));
     Sentence sentence(
         "{} {} key {}, but no order of the operations allows that: the key held {} by then.",
         client_of(op), seen, mention_key(key_), join(held, " or "));

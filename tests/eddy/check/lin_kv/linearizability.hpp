@@ -14,7 +14,7 @@ namespace eddy {
 
 /// An operation on a register. Values are interned as numbers.
 struct RegisterOperation {
-  enum class Kind { read, write, cas };
+  enum class Kind { read, write, cas, refused_cas };
 
   Kind kind = Kind::read;
   std::size_t value = 0;  ///< the value read or written; for a cas, the new value
@@ -25,10 +25,11 @@ struct RegisterOperation {
 
   /// Whether it can take effect if the register holds this value.
   bool is_enabled(std::size_t held) const {
+    if (kind == Kind::refused_cas) return held != from;
     return kind == Kind::write || held == (kind == Kind::read ? value : from);
   }
 
-  bool is_read_only() const { return kind == Kind::read || (kind == Kind::cas && from == value); }
+  bool is_read_only() const { return kind == Kind::cas ? from == value : kind != Kind::write; }
 };
 
 struct LinearizabilityResult {

@@ -89,12 +89,13 @@ TEST_CASE("a causality violation is explained") {
     CHECK(contains(text, part));
 }
 
-TEST_CASE("an element that a list has forgotten is strict-only") {
+TEST_CASE("under read-committed, a list may lack any element but those of its own transaction") {
   const auto overlooked = [](const char* history) {
     return strict_only_kinds(check_script(history, "read-committed"));
   };
   using Kinds = std::vector<std::string>;
   CHECK(overlooked("0 txn append x 1 \n 1 txn r x [1] \n 1 txn r x [1]") == Kinds{});
-  CHECK(overlooked("0 txn append x 1 \n 1 txn r x [1] \n 1 txn r x") == Kinds{"forgotten-element"});
-  CHECK(overlooked("0 txn append x 1 \n 1 txn r x, r x [1]") == Kinds{"internal-null"});
+  CHECK(overlooked("0 txn append x 1 \n 1 txn r x [1] \n 1 txn r x") == Kinds{});
+  CHECK(overlooked("0 txn append x 1 \n 1 txn r x, r x [1]") == Kinds{});
+  CHECK(overlooked("0 txn append x 1, r x") == Kinds{"own-write-missing"});
 }

@@ -119,6 +119,8 @@ TEST_CASE("what Maelstrom's checker for kafka overlooks is strict-only") {
   const std::string polled = sent + "1 poll" + whole_log;
   CHECK(overlooked(polled + "; 1 assign", {{"k", 2}}) == Kinds{});
   CHECK(overlooked(polled + "; 2 poll 0 1; 1 assign", {{"k", 0}}) == Kinds{});  // another client's
+  const std::string twice = sent + "1 poll 0 1 1 2; 1 poll 2 3; 1 assign";
+  CHECK(overlooked(twice, {{"k", 1}}) == Kinds{"forgotten-commit"});
   // 0 and -1 may stand for no commit, which is harmless unless there was one.
   for (const int none : {0, -1}) {
     CHECK(overlooked(sent + "1 assign", {{"k", none}}) == Kinds{});

@@ -35,7 +35,9 @@ class CrashTest {
 
   const std::string& workload() const { return workload_; }
   std::string as_durable() const { return judge(history()); }
-  std::string as_survivors() const { return judge(history_of_survivors(history())); }
+  std::string as_survivors() const {
+    return judge(guaranteed_history(history(), CrashTolerance::survivors));
+  }
 
   std::string judge(const History& history) const {
     return first_finding(
@@ -124,7 +126,7 @@ TEST_CASE("each survivor must answer final reads, and must know the keys of lin-
   CHECK(first_anomaly(CrashTolerance::none) == "");
   history.back().error = {"key-does-not-exist", "no such key"};
   CHECK(contains(test.judge(history), "did not find key 1"));
-  CHECK(test.judge(history_of_survivors(history)) == "");
+  CHECK(test.judge(guaranteed_history(history, CrashTolerance::survivors)) == "");
 }
 
 TEST_CASE("a written key of lin-kv is lost if a final read returns null") {
@@ -149,4 +151,17 @@ TEST_CASE("a counter must keep what a protected read has counted") {
   CHECK(anomaly(0, CrashTolerance::durable) == 1);
   CHECK(anomaly(0, CrashTolerance::survivors) == 0);
   CHECK(anomaly(1, CrashTolerance::survivors) == 1);
+}
+
+TEST_CASE("with the tolerance none, a crash excuses lost data but not invented data") {
+  const auto anomaly = [](const char* read) {
+    const History history =
+        CrashTest("broadcast").ok(1, "broadcast", "7").finally("read", read, "[]").history();
+    return check_history(find_checker("broadcast"), history, {}, true,
+                         TrialFacts{CrashTolerance::none})
+        .first_anomaly();
+  };
+  CHECK(anomaly("[]") == "");
+  CHECK(anomaly("[7]") == "");
+  CHECK(anomaly("[8]") == "never-broadcast");
 }

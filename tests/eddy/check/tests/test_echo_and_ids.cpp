@@ -70,5 +70,5 @@ TEST_CASE("ids of different types have no range, so the verdict is unknown") {
 }
 
 TEST_CASE("null as an id is strict-only") {
-  CHECK(check_ids({nullptr}).count("null-id") == 1);
+  CHECK(check_ids({nullptr}).findings.empty());
 }

@@ -124,15 +124,18 @@ TEST_CASE("other anomalies are explained in a sentence") {
 }
 
 TEST_CASE("what Elle overlooks is strict-only") {
-  const auto overlooked = [](const std::string& history) {
-    return strict_only_kinds(check_script("9 txn r a, w a 1 \n" + history, "read-uncommitted"));
+  const auto overlooked = [](const std::string& history, const char* model = "read-committed") {
+    return strict_only_kinds(check_script("9 txn r a, w a 1 \n" + history, model));
   };
   using Kinds = std::vector<std::string>;
   CHECK(overlooked("0 txn r x, w x 1, r x 1 \n 1 txn r x 1, w x 2 \n 1 txn r x 2, r y") == Kinds{});
   CHECK(overlooked("0 txn r x 7") == Kinds{"garbage-read"});
   CHECK(overlooked("0 txn r x 7, w x 7") == Kinds{"future-read"});
-  CHECK(overlooked("1 txn w x 5 \n 0 txn r x, r x 5") == Kinds{"internal-null"});
-  CHECK(overlooked("0 txn w x 1 \n 0 txn r x") == Kinds{"forgotten-key"});
+  CHECK(overlooked("1 txn w x 5 \n 0 txn r x, r x 5", "read-atomic") == Kinds{"internal-null"});
+  CHECK(overlooked("1 txn w x 5 \n 0 txn r x, r x 5") == Kinds{});
+  CHECK(overlooked("1 txn w x 5 \n 0 txn w x 6, r x 5") == Kinds{"own-write-missing"});
+  CHECK(overlooked("1 txn w x 5 \n 0 txn w x 6, r x 5", "read-uncommitted") == Kinds{});
+  CHECK(overlooked("0 txn w x 1 \n 0 txn r x") == Kinds{});
 }
 
 TEST_CASE("a history that Elle cannot judge is unknown") {

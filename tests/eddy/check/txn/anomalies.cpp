@@ -92,18 +92,25 @@ void find_lost_updates(const TxnHistory& history, CheckResult& result) {
   }
 }
 
-/// internal-null: a read of null is followed by a read of a value. Elle's `internal` misses this.
-void find_internal_nulls(const TxnHistory& history, CheckResult& result) {
+/// Finds reads that contradict the previous access of their own transaction, where Elle does not.
+/// own-write-missing: the read did not return the write before it. internal-null: it returned a
+/// value after a read of null, although reads must be repeatable.
+void find_overlooked_internals(const TxnHistory& history, bool are_reads_repeatable,
+                               CheckResult& result) {
   for (const Txn& txn : history.successful) {
-    std::map<int, bool> was_null;  // by key
-    for (const MicroOp& micro_op : txn.completed) {
-      bool& null_before = was_null[history.key_number(micro_op.version)];
-      if (null_before && !micro_op.is_write && !history.is_initial(micro_op.version))
+    std::map<int, const MicroOp*> last_accesses;  // by key
+    for (const MicroOp& access : txn.completed) {
+      const MicroOp* const before =
+          std::exchange(last_accesses[history.key_number(access.version)], &access);
+      if (!before || access.is_write || access.version == before->version) continue;
+      const Sentence read = history.read_text(txn, access.version);
+      if (are_reads_repeatable && before->is_null)
+        result.add_strict_only("internal-null", read + " right after it had read null there.");
+      if (!are_reads_repeatable && before->is_write && !contains(access.elements, before->version))
         result.add_strict_only(
-            "internal-null",
-            Sentence("{} read null and then the value {} of key {}.", txn.client(),
-                     history.value_text(micro_op.version), history.key_text(micro_op.version)));
-      null_before = micro_op.is_null;
+            "own-write-missing",
+            Sentence("{}, although the same transaction {} {} there just before.", read,
+                     history.write_verb(), history.value_text(before->version)));
     }
   }
 }
@@ -240,20 +247,20 @@ std::string canonical_model_name(const std::string& name) {
 CheckResult check_txns(const TxnHistory& history, const VersionOrder& order,
                        const CheckOptions& options, CheckResult result) {
   const Models models = find_models(options.consistency_models);
+  const bool forbids_internal = std::ranges::any_of(models, &ConsistencyModel::forbids_internal);
   if (std::ranges::any_of(models, &ConsistencyModel::forbids_dirty_reads)) {
     find_reads_of_failed_writes(history, result);
     find_intermediate_reads(history, result);
+    find_overlooked_internals(history, forbids_internal, result);
   } else if (history.has_lists) {
     for (const char* kind : {"dirty-update", "incompatible-order", "future-read"})
       result.findings.erase(kind);
   }
-  if (std::ranges::none_of(models, &ConsistencyModel::forbids_internal))
-    result.findings.erase("internal");
+  if (!forbids_internal) result.findings.erase("internal");
   if (std::ranges::any_of(models, &ConsistencyModel::forbids_lost_update))
     find_lost_updates(history, result);
   if (std::ranges::any_of(models, &ConsistencyModel::forbids_causality))
     find_causality_violations(history, result);
-  find_internal_nulls(history, result);
 
   const TxnGraph graph = build_txn_graph(history, order);
   const std::vector<CycleClass> classes = forbidden_cycles(models);

@@ -106,7 +106,6 @@ class ListChecker {
       if (!txn.ok()) continue;
       find_future_read(txn);
       find_internal(txn);
-      find_forgotten_elements(txn);
     }
   }
 
@@ -213,35 +212,10 @@ class ListChecker {
     }
   }
 
-  /// `forgotten-element`: a list lacks an element from an earlier transaction of the same process.
-  void find_forgotten_elements(const Txn& txn) {
-    auto& known = known_[txn.invocation->process];
-    for (const MicroOp& read : txn.completed) {
-      if (read.is_write) continue;
-      const std::set<int> seen(read.elements.begin(), read.elements.end());
-      const std::set<int>& expected = known[history_.key_number(read.version)];
-      const auto missing =
-          std::ranges::find_if(expected, [&](int element) { return !seen.contains(element); });
-      if (missing == expected.end()) continue;
-      result_.add_strict_only(
-          "forgotten-element",
-          Sentence("{} read a list from key {} that lacks {}, though the process had already read "
-                   "or appended it.",
-                   txn.client(), history_.key_text(read.version), history_.value_text(*missing)));
-    }
-    for (const MicroOp& micro_op : txn.completed) {
-      std::set<int>& elements = known[history_.key_number(micro_op.version)];
-      elements.insert(micro_op.elements.begin(), micro_op.elements.end());
-      if (micro_op.is_write) elements.insert(micro_op.version);
-    }
-  }
-
   const TxnHistory& history_;
   CheckResult& result_;
   std::vector<List> longest_;  ///< the longest list that was read, by key
   std::set<int> incompatible_keys_;
-  /// The elements that each process has read or appended in ok transactions, by key.
-  std::map<std::int64_t, std::map<int, std::set<int>>> known_;
 };
 
 CheckResult check_txn_list_append(const History& history, const CheckOptions& options) {

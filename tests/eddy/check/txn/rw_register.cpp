@@ -4,7 +4,6 @@
 #include <set>
 #include <utility>
 
-#include "tests/eddy/check/propagation.hpp"
 #include "tests/eddy/check/txn/transactions.hpp"
 
 namespace eddy {
@@ -100,21 +99,6 @@ void find_unwritten_reads(const TxnHistory& history, CheckResult& result) {
   }
 }
 
-/// forgotten-key: a process read null from a key that it had seen with a value.
-void find_forgotten_keys(const TxnHistory& history, CheckResult& result) {
-  std::map<std::int64_t, std::set<int>> known_keys;  // by process: keys that had a value
-  for (const Txn& txn : history.successful) {
-    std::set<int>& known = known_keys[txn.invocation->process];
-    for (const int read : txn.reads)
-      if (history.is_initial(read) && known.contains(history.key_number(read)))
-        result.add_strict_only(
-            "forgotten-key", history.read_text(txn, read) +
-                                 ", though the process had already read or written a value there.");
-    for (const MicroOp& micro_op : txn.completed)
-      if (!history.is_initial(micro_op.version)) known.insert(history.key_number(micro_op.version));
-  }
-}
-
 bool has_mixed_key_types(const TxnHistory& history) {
   std::set<std::string> types;
   for (std::size_t i = 0; i < history.keys.size(); ++i)
@@ -143,7 +127,6 @@ CheckResult check_txn_rw_register(const History& history, const CheckOptions& op
                         txns.list_of(versions), txns.key_text(versions.front())));
   }
   find_unwritten_reads(txns, result);
-  find_forgotten_keys(txns, result);
   return check_txns(txns, order, options, result);
 }
 
@@ -199,28 +182,6 @@ void find_lost_registers(const FinalState& state, CheckResult& result) {
     }
 }
 
-/// While all nodes are connected, no read may return null 5 s after a write to the key.
-CheckResult check_register_propagation(const History& history, const NetworkInfo& network) {
-  StaleReads stale(history, network, 5s, 5s);
-  std::map<Json, std::int64_t> written_ns;  // by key: when its first write was acknowledged
-  for (const auto& [invocation, completion] : completed_operations(history)) {
-    if (completion.type != OpType::ok) continue;
-    for (const Json& micro_op : completion.value) {
-      const Json& key = micro_op[1];
-      if (micro_op[0] != "r") {
-        written_ns.emplace(key, completion.time_ns);
-        continue;
-      }
-      const auto written = written_ns.find(key);
-      if (!micro_op[2].is_null() || written == written_ns.end()) continue;
-      if (stale.must_see(invocation, written->second))
-        stale.add(invocation, Sentence("read null from key {}, which had been written at {}",
-                                       mention_key(key), format_seconds(written->second)));
-    }
-  }
-  return stale.result;
-}
-
 }  // namespace
 
 TxnHistory read_register_txns(const History& history) {
@@ -248,8 +209,7 @@ Checker rw_register_checker() {
           .reply_matches = txn_reply_matches,
           .keys_of = keys_of_txn,
           .values_of = values_read_by_txn,
-          .find_lost_values = find_lost_registers,
-          .check_propagation = check_register_propagation};
+          .find_lost_values = find_lost_registers};
 }
 
 }  // namespace eddy

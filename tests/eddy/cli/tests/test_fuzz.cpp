@@ -51,12 +51,13 @@ TEST_CASE("fuzz uses only the listed faults, and passes arguments on to the node
   CHECK(eddy.run(fuzz + " -w echo --nemesis meteor") == 254);
 }
 
-TEST_CASE("a targeted test with pauses does not blame a node for a late reply") {
+TEST_CASE("a targeted test only notes a late reply") {
   CommandLine eddy;
   const std::string test =
       "test -w echo --lockstep --seed 1 --strict --targeted --no-shrink --bin broken_node";
   CHECK(eddy.run(test + " --nemesis pause -- --bug late-reply") == 0);
-  CHECK(eddy.run(test + " --nemesis slow -- --bug late-reply") == 1);
+  CHECK(eddy.run(test + " --nemesis slow -- --bug late-reply") == 0);
+  CHECK(contains(eddy.output(), "served a client that had left"));
 }
 
 TEST_CASE("fuzz does not count faults without effect as covered") {

@@ -138,7 +138,7 @@ TEST_CASE("only --lockstep selects lockstep, and a program that lacks it is refu
 TEST_CASE("an exception is shown, even if it follows the reply") {
   CommandLine eddy;
   CHECK(eddy.run(fuzz_careless + "-w echo --seeds 1 -- throw") == 0);
-  CHECK(contains(eddy.output(), "logged an uncaught exception while handling 'echo'"));
+  CHECK(contains(eddy.output(), "logged: uncaught exception while handling 'echo'"));
   CHECK(contains(eddy.output(), "no such peer"));
 }
 

@@ -176,22 +176,12 @@ TEST_CASE("a value that the naive broadcast loses shrinks to one operation") {
     eddy.expect(
         1, "fuzz --lockstep --jobs 1 -w broadcast --bin build/broadcast/naive_broadcast --seed "s +
                seed);
-    eddy.expect_line("failed", "never received value");  // only the messages show that
+    eddy.expect_line("failed", ", and was lost");  // only the messages show that
     const Strings lines = split(eddy.text_of("store/latest/smallest/history.jsonl"), '\n');
     CHECK(std::ranges::count_if(lines, [](const std::string& line) {
             return contains(line, "invoke") && !contains(line, "final");
           }) == 1);
   }
-}
-
-TEST_CASE("messages that go back and forth without end are named, and the test ends") {
-  if (!can_run_python_in_virtual_time()) return;
-  VerdictRunner eddy;
-  eddy.expect(
-      0, simulate_seed_1 + "-w broadcast --node-count 2 --time-limit 5" + bin("endless_ack.py"));
-  eddy.expect_line("note", "`seen` goes back and forth");
-  CHECK(Json::parse(eddy.text_of("store/latest/results.json"))["net"]["servers"]["msg-count"] <
-        30'000);
 }
 
 TEST_CASE("closing a socket wakes its peer at a time that the seed decides") {
@@ -234,7 +224,6 @@ TEST_CASE("after the faults, a strict test requires every node to accept a write
                               bin("spin_lock_counter.py");
   eddy.expect(1, counter + "--strict --nemesis loss");
   eddy.expect_line("why", ": n0 no longer accepts writes");
-  CHECK_FALSE(contains(eddy.output(), "`cas` to"));  // it retries that one
   eddy.write("copy", eddy.text_of("store/latest/history.jsonl"));
   eddy.expect(1, "check --strict -w g-counter copy");
   eddy.expect(0, counter + "--nemesis loss");
@@ -342,18 +331,81 @@ TEST_CASE("the first line has the facts, and the trace has the operations") {
               simulate_seed_1 +
                   "--no-shrink -w kafka --node-count 2 --concurrency 2n --time-limit 2 --rate 100" +
                   bin("log_own_offsets.py"));
-  eddy.expect_line("why", "acknowledged it before the poll.");
+  eddy.expect_line("why", "and skipped");
   CHECK_FALSE(contains(Json::parse(eddy.text_of("store/latest/results.json"))["why"], "lin-kv"));
 }
 
-TEST_CASE("the first line names the request for which a node waits in vain") {
+TEST_CASE("the mistakes of published solutions are found, and the output has the facts") {
+  struct Case {
+    std::string mistake;
+    std::string command;
+    Strings facts;
+    int status = 1;
+  };
+  const std::string fuzz = fuzz_seed_1 + "--seeds 50 ";
+  const std::string counter =
+      "test --seed 1 -w g-counter --node-count 3 --rate 100 --time-limit 3 ";
+  const std::string log =
+      "test --seed 1 --no-shrink --strict -w kafka --node-count 1 --rate 50 --time-limit 5";
+  const std::vector<Case> cases = {
+      {"cached-cas", fuzz + "-w lin-kv --no-shrink", {"wrong-refusal"}},
+      {"cached-cas",
+       "explore -w lin-kv --strict --schedule regular --script 'n0 write [0,1]; n1 cas [0,[1,2]]; "
+       "n0 cas [0,[2,3]]'",
+       {"was refused a cas from 2"}},
+      {"forgetful",
+       "test --seed 1 --seeds 20 --no-shrink -w lin-kv --strict --node-count 3 --concurrency 2n "
+       "--rate 50 --time-limit 30 --nemesis kill",
+       {"no-final-read"}},
+      {"forgetful",
+       fuzz + "-w lin-kv --nemesis crash-stop --node-count 3",
+       {"required: crash-stop", "--node-count 3"}},
+      {"first-commit", log, {"forgotten-commit"}},
+      {"no-commits", log, {"no-final-write", "cannot commit"}},
+      {"buffered-writes",
+       fuzz + "-w txn-rw-register --node-count 1 --no-shrink",
+       {"own-write-missing"}},
+      {"relayed-twice", fuzz + "-w kafka", {"required: duplicate\n", "never inject: duplicate\n"}},
+      {"rounded-ids", "test --seed 1 --no-shrink -w unique-ids --time-limit 2", {"exceeds 2^53"}},
+      {"overwrite", counter + "--latency 5", {"smallest    final-read", "write_ok"}},
+      {"ignored-cas", counter + "--latency 5", {"smallest    final-read", R"({"code":22)"}},
+      {"repeated-cas", fuzz + "-w g-counter --nemesis loss", {R"("cas_ok"}, LOST)"}},
+      {"lazy-batch",
+       "test --seed 1 --seeds 9 -w broadcast --time-limit 3",
+       {"was sent at 13.000 s."}},
+      {"repeated-cas",
+       "explore -w g-counter --nemesis loss,partition --script 'n0 add 1'",
+       {"never inject: loss\n"}},
+      {"spinning-cas",
+       counter + "--message-budget 0.1",
+       {"why         message-budget", R"("type":"cas"}, lin-kv -> n)"},
+       2},
+      {"circling-add",
+       fuzz + "-w g-counter --no-shrink --nemesis pause --node-count 2",
+       {"why         impossible-read", R"("type":"add"}, n)"}}};
+  VerdictRunner eddy;
+  for (const auto& [mistake, command, facts, status] : cases) {
+    eddy.expect(status, command + " --lockstep --bin build/tests/eddy/cluster_node -- " + mistake);
+    for (const std::string& fact : facts) eddy.expect_output(fact);
+    eddy.expect(status, "check store/latest");
+  }
+}
+
+TEST_CASE("a node that fails to start, or dies, is described by what it read, sent and logged") {
   if (!can_run_python_in_virtual_time()) return;
   VerdictRunner eddy;
-  eddy.expect(1, simulate_seed_1 +
-                     "--no-shrink --strict -w g-counter --node-count 2 --concurrency 4n --rate 20 "
-                     "--time-limit 3 --nemesis loss --p-loss 1 --nemesis-interval 1" +
-                     bin("waits_forever.py"));
-  eddy.expect_line("why", "'s last `write` to lin-kv");
+  const std::string test = simulate_seed_1 + "--no-shrink --node-count 1 --time-limit 1 ";
+  const std::string echo = test + "-w echo" + bin("echo_slips.py");
+  eddy.expect(255, echo + "waits_in_init");
+  for (const char* fact : {"seq-kv", "input that it has not read"}) eddy.expect_line("error", fact);
+  eddy.expect(255, echo + "slow_start");
+  eddy.expect_line("error", "printed no complete line, and has input that it has not read");
+  eddy.expect(255, echo + "small_buffer");
+  eddy.expect_line("error", "buffer is full (its last input had a body of ");
+  eddy.expect(1, test + "-w unique-ids" + bin("echo_slips.py") + "thread_dies");
+  eddy.expect_output("n0 logged: KeyError: 'neighbours'");
+  eddy.expect(255, lockstep_seed_1 + "--no-shrink -w broadcast --bin build/echo/echo");
+  eddy.expect_line("error", "it replied to `topology` with");
 }
 
 TEST_CASE("a node for another workload is told so, whatever the faults") {

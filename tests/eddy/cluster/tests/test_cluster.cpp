@@ -83,12 +83,12 @@ TEST_CASE("a cluster is ready when all nodes have replied to init") {
   CHECK(nodes.is_ready);
 }
 
-TEST_CASE("a node that does not reply to init within ten seconds fails, with the likely reason") {
+TEST_CASE("a node that does not reply to init within ten seconds fails, with what it sent") {
   TwoNodes silent(false);
   const std::string failure = silent.failure();
   CHECK(silent.loop.now() == 10s);
   CHECK(contains(failure, "node n1 did not reply to init within 10 s"));
-  CHECK(contains(failure, "does it flush"));
+  CHECK(contains(failure, "printed no complete line"));
   CHECK(contains(failure, "with a newline"));
   CHECK(contains(failure, "its last words"));
 
@@ -96,14 +96,14 @@ TEST_CASE("a node that does not reply to init within ten seconds fails, with the
   wrong.run_for(1s);
   wrong.n1->send({"n1", "c0", {{"type", "init_ok"}, {"in_reply_to", "1"}}});
   wrong.n1->send({"n1", "c0", "init_ok"});
-  CHECK(contains(wrong.failure(), "in_reply_to must be 1"));
+  CHECK(contains(wrong.failure(), "it last sent {"));
 }
 
 TEST_CASE("a reply to init in the name of another node does not count") {
   TwoNodes nodes(false);
   nodes.run_for(1s);
   nodes.n1->send({"n0", "c0", init_ok});
-  CHECK(contains(nodes.failure(), "src the node's own id"));
+  CHECK(contains(nodes.failure(), "it last sent {"));
 }
 
 TEST_CASE("the time for init starts again after a pause") {
@@ -189,30 +189,7 @@ TEST_CASE("a message from or to an unknown name is a failure") {
   CHECK_THROWS_AS(nodes.n1->send({"n7", "n1", hello}), NodeFailure);
 }
 
-TEST_CASE("a node that floods the network is a failure, before the memory is full") {
-  TwoNodes test;
-  test.run_for(1s);
-  const auto flood = [&] {
-    for (int i = 0; i < 1'000'000; ++i)
-      test.n1->send({"n1", "n0", {{"type", "retry"}, {"value", i}}});
-  };
-  CHECK_THROWS_WITH(flood(),
-                    ContainsSubstring("250001 messages are queued for n0\n  offending output: {") &&
-                        ContainsSubstring("retry"));
-}
-
-TEST_CASE("a flood of one message is found much sooner") {
-  TwoNodes test;
-  test.run_for(1s);
-  const auto flood = [&] {
-    for (int i = 0; i < 20'000; ++i)
-      test.n1->send({"n1", "n0", {{"type", "retry"}, {"msg_id", i}}});
-  };
-  CHECK_THROWS_WITH(
-      flood(), ContainsSubstring("flooded the network") && ContainsSubstring("the same `retry`"));
-}
-
-TEST_CASE("a node may send messages in the name of others, which is recorded") {
+TEST_CASE("a node may send messages in the name of others") {
   TwoNodes nodes;
   nodes.run_for(1s);
   nodes.n1->send({"c1", "n0", {{"type", "forwarded"}}});
@@ -220,7 +197,6 @@ TEST_CASE("a node may send messages in the name of others, which is recorded") {
   nodes.run_for(1s);
   CHECK(nodes.log.back() == "n0 gets forwarded");
   CHECK(nodes.client_received == 1);
-  CHECK(nodes.cluster.violations().spoofed_senders.at("n1").src == "c1");
 }
 
 TEST_CASE("after a reply to a client that has left, a node is ignored until its restart") {
@@ -266,7 +242,7 @@ TEST_CASE("a second reply to init right after the first is accepted, with a note
   nodes.run_for(1s);
   CHECK(nodes.is_ready);
   CHECK(nodes.cluster.violations().silenced.empty());
-  CHECK(contains(nodes.cluster.notes().at(0), "n1 replied to `init` twice"));
+  CHECK(contains(nodes.cluster.notes().at("init-ok-twice"), "n1 replied to `init` twice"));
 }
 
 TEST_CASE("a node that restarts twice at once receives one init") {
@@ -372,7 +348,7 @@ TEST_CASE("crashes are the same if they differ only in their values") {
   const auto cause = [](const std::string& error, int line) {
     return LoggingHost(fmt::format("panic: {}\nmain.f()\n\t/a.go:{} +0x1d\n", error, line))
         .crash()
-        .cause;
+        .fingerprint;
   };
   CHECK(cause("index 3 out of range", 9) == cause("index 12 out of range", 9));
   CHECK(cause("index 3 out of range", 9) != cause("index 3 out of range", 10));
@@ -383,9 +359,16 @@ TEST_CASE("a log's first report of a race detector or a sanitizer is kept, with 
   const auto report = [](const std::string& log) {
     return LoggingHost(log).log().sanitizer_report();
   };
-  CHECK(report("WARNING: DATA RACE\n  runtime.mapassign()\n  /go/runtime/map.go:93\n  /a.go:9\n  "
+  const std::string rule = "==================\n";
+  CHECK(report(rule +
+               "WARNING: DATA RACE\n  runtime.mapassign()\n  /go/runtime/map.go:93\n  /a.go:9\n  "
                "/a.go:7\n") == "WARNING: DATA RACE at a.go:9");
-  CHECK(contains(report("WARNING: ThreadSanitizer: data race (pid=7)\n"), "data race"));
+  CHECK(contains(report(rule + "WARNING: ThreadSanitizer: data race (pid=7)\n"), "data race"));
   CHECK(report("a.cpp:9:5: runtime error: overflow\n") == "a.cpp:9:5: runtime error: overflow");
-  CHECK(report("recovered from panic: runtime error: nil map\nno DATA RACE here\n") == "");
+  CHECK(contains(report("==7==ERROR: AddressSanitizer: heap-use-after-free\n"), "after-free"));
+  for (const std::string text :
+       {"recovered from panic: runtime error: nil map", "config: runtime error: none",
+        "main.go:12: runtime error: none", "WARNING: DATA RACE",
+        "ERROR: InputSanitizer: dropped a tag", "test: a.cpp:9:5: runtime error: quoted"})
+    CHECK(report(text + '\n') == "");
 }

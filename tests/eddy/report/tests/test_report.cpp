@@ -16,13 +16,11 @@ using namespace eddy;
 namespace {
 
 /// A sentence that mentions these things.
-Sentence about(std::vector<std::int64_t> op_indices, Strings nodes, Json value = {},
-               Json key = {}) {
+Sentence about(std::vector<std::int64_t> op_indices, Strings nodes, Json value = {}) {
   Sentence sentence = "it is";
   sentence.op_indices = std::move(op_indices);
   sentence.nodes = std::move(nodes);
   sentence.value = std::move(value);
-  sentence.key = std::move(key);
   return sentence;
 }
 
@@ -56,26 +54,6 @@ void log_message(MessageLog& log, const Message& message, Time time, bool arrive
   const std::uint64_t id = log.messages().size();
   for (const NetworkEvent::Kind kind : {sent, arrives ? received : lost})
     log.observe({kind, traffic, time, id, message});
-}
-
-/// n0 receives the value 7 and sends this to n1, and clients miss 7 and 8 there. Returns the cause
-/// of each loss.
-std::vector<std::string> causes_of_loss(const Json& body, const LinkFaults& faults = {},
-                                        const History& history = {}, int attempts = 1) {
-  Trial trial;
-  trial.test.nodes = {"n0", "n1"};
-  trial.history = history;
-  for (const int value : {7, 8})
-    trial.result.explanations.push_back(
-        {{"lost", about({}, {"n1"}, value), Symptom::missing_value}, ""});
-  MessageLog log;
-  log_message(log, {"c1", "n0", {{"type", "broadcast"}, {"message", 7}}}, 0s);
-  for (int i = 0; i < attempts; ++i)
-    log_message(log, {"n0", "n1", body}, i * 1s, faults.cut.empty());
-  trial.result = diagnose(trial, log);
-  std::vector<std::string> causes;
-  for (const Explanation& each : trial.result.explanations) causes.push_back(each.cause);
-  return causes;
 }
 
 struct RunDirectory {
@@ -141,45 +119,22 @@ TEST_CASE("a report leaves long values out, but not those of findings") {
   }
 }
 
-TEST_CASE("the messages tell why a node lacks a value") {
-  using Causes = std::vector<std::string>;
-  const Causes never_sent = {"", "n1 lacks value 8, and no message to it contained that value."};
-  const Json gossip = {{"type", "gossip"}, {"msg_id", 9}, {"values", {7}}};
-  CHECK(causes_of_loss(gossip) == never_sent);
-  // n0 has never received 8, so this is another number.
-  CHECK(causes_of_loss({{"type", "gossip"}, {"values", {7}}, {"round", 8}}) == never_sent);
-  LinkFaults cut;
-  cut.add_cut({{"n0", "n1"}});
-  CHECK(causes_of_loss(gossip, cut)[0] ==
-        "n1 never received value 7: the message that carried it was lost at 0.000 s.");
-  const History partition = Script()
-                                .at_ms(0)
-                                .fault("start-partition", {{"cut", cut.cut}})
-                                .at_ms(4000)
-                                .fault("stop-partition")
-                                .history();
-  CHECK(causes_of_loss(gossip, cut, partition, 3)[0] ==
-        "n1 never received value 7: it was sent 3 times between 0.000 s and 2.000 s, and lost each "
-        "time. n1 was reachable again at 4.000 s, but no node resent the value.");
-  const History kill = Script().at_ms(500).fault("kill", {"n1"}).history();
-  CHECK(causes_of_loss(gossip, {}, kill)[0] == "n1 lost value 7 when it was killed at 0.500 s.");
-  // The log leaves the values of a long message out, so it does not show which ones arrived.
-  Json many = {7, 8};
-  for (int value = 1000; value < 4000; ++value) many.push_back(value);
-  CHECK(causes_of_loss({{"type", "gossip"}, {"values", many}}) == Causes{"", ""});
-}
-
-TEST_CASE("a value that was lost on its way to a relay is traced to that message") {
-  Trial trial;
-  trial.result.explanations = {{{"lost", about({}, {"n2"}, 7), Symptom::missing_value}, ""}};
-  for (const bool arrives : {false, true}) {
+TEST_CASE("a missing value comes with the last message that contained it, or with nothing") {
+  const auto explained = [](const Json& body, bool arrives) {
+    Trial trial;
+    trial.history = Script().at_ms(2500).read(1, Json::array()).history();
+    trial.history[0].node = "n1";
+    trial.result.explanations = {{{"lost", about({0}, {"n1"}, 7), Symptom::missing_value}, ""}};
     MessageLog log;
     log_message(log, {"c1", "n0", {{"type", "broadcast"}, {"message", 7}}}, 0s);
-    log_message(log, {"n0", "n1", {{"type", "gossip"}, {"values", {7}}}}, 1s, arrives);
-    const std::string cause = diagnose(trial, log).explanations.at(0).cause;
-    CHECK(cause.starts_with("n2 lacks value 7"));
-    CHECK(contains(cause, "n1 never received it either") == !arrives);
-  }
+    for (const Time time : {1s, 2s, 3s}) log_message(log, {"n0", "n1", body}, time, arrives);
+    return diagnose(trial, log).explanations[0].sentence.text;
+  };
+  const std::string sent = "it is The last message to n1 that contained 7 was sent at 2.000 s";
+  CHECK(explained({{"values", {7}}}, true) == sent + ".");
+  CHECK(explained({{"values", {7}}}, false) == sent + ", and was lost.");
+  CHECK(explained({{"set", {{"7", true}}}}, false) == sent + ", and was lost.");
+  CHECK(explained({{"range", "5-9"}, {"msg_id", 7}}, false) == "it is");
 }
 
 TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value") {
@@ -201,50 +156,11 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
     trial.result.explanations.push_back(
         {{"final-read", about({1}, {"n1"}, value), Symptom::low_sum}, ""});
     trial.result = diagnose(trial, log);
-    return trial.result.explanations[0].cause;
+    return trial.result.explanations[0].sentence.text;
   };
   CHECK(contains(cause_if_read(1),
                  "seq-kv gave n1 a stale read: 1 for key \"k\", whose value was 2"));
-  CHECK(cause_if_read(2) == "");
-}
-
-TEST_CASE("a skipped message is explained by its send, not by a message with the same numbers") {
-  Trial trial;
-  trial.history = Script()
-                      .invoke(0, "send", Json::parse(R"([["send","3",7]])"))
-                      .invoke(1, "poll")
-                      .ok(1)
-                      .at_ms(10)
-                      .ok(0)
-                      .history();
-  for (Op& op : trial.history) op.node = "n" + std::to_string(op.process);
-  trial.result.explanations.push_back(
-      {{"poll-skip", about({2}, {"n1"}, 7, "3"), Symptom::skipped_message}, ""});
-  MessageLog log;
-  log_message(log, {"n0", "lin-kv", {{"type", "write"}, {"key", "log-3"}, {"value", 7}}}, 5ms);
-  trial.result = diagnose(trial, log);
-  const Explanation& skip = trial.result.explanations[0];
-  CHECK(contains(skip.sentence.text,
-                 "n0 received message 7 before the poll, and acknowledged it after"));
-  CHECK_FALSE(contains(skip.sentence.text, "lin-kv"));
-}
-
-TEST_CASE("a skipped message is explained by a refused commit, which loses the poll before it") {
-  Trial trial;
-  trial.history = Script()
-                      .invoke(0, "send", Json::parse(R"([["send","3",7]])"))
-                      .ok(0)
-                      .invoke(1, "poll")
-                      .ok(1)
-                      .invoke(1, "poll")
-                      .ok(1)
-                      .history();
-  trial.history[3].type = OpType::fail;
-  trial.history[3].error = {"abort", std::string(refused_commit) + "no"};
-  trial.result.explanations.push_back(
-      {{"poll-skip", about({5}, {"n1"}, 7, "3"), Symptom::skipped_message}, ""});
-  trial.result = diagnose(trial, MessageLog());
-  CHECK(contains(trial.result.explanations[0].sentence.text, "dropped its previous poll"));
+  CHECK(cause_if_read(2) == "it is");
 }
 
 TEST_CASE("the failure of a node that died names the last message that it received") {

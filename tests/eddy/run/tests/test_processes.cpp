@@ -80,10 +80,11 @@ TEST_CASE("the notes about a node that ends the test are kept") {
 }
 
 TEST_CASE("two failures of nodes are alike if they differ only in their details") {
-  const auto result = [](const std::string& node, const std::string& text) {
-    return result_of_error({}, NodeFailure(node, text));
+  const auto result = [](const std::string& node, const std::string& text,
+                         FailureKind kind = FailureKind::flood) {
+    return result_of_error({}, NodeFailure(node, text, kind));
   };
   const TrialResult flood = result("n0", "flooded the network: 5000 messages are queued for n1");
   CHECK(flood.fails_like(result("n1", "flooded the network: 5001 messages are queued for n2")));
-  CHECK_FALSE(flood.fails_like(result("n0", "exited with status 3")));
+  CHECK_FALSE(flood.fails_like(result("n0", "exited with status 3", FailureKind::death)));
 }

@@ -160,7 +160,7 @@ TEST_CASE("a low final sum comes before a read that lags, even if an add timed o
   test.history.back().final = true;
   test.options.strict = true;
   const TrialResult result = test.check();
-  CHECK(result.anomalies().contains("own-add-missing"));
+  CHECK(result.notes.contains("own-add-missing"));
   CHECK(result.first_anomaly() == "final-read");
   CHECK(result.explanations.at(0).symptom == Symptom::low_sum);  // so a stale read is looked for
 }
@@ -169,7 +169,6 @@ TEST_CASE("in a strict test, the final read of every node must have every value"
   for (const auto& [workload, add] : {std::pair("broadcast", "broadcast"), {"g-set", "add"}}) {
     Script script = Script().invoke(1, add, 7).ok(1).at_ms(11'000);
     Recorded test(workload, script.read(0, Json::array()).read(1, {7}));
-    test.options.faults = {FaultKind::loss};  // so that propagation is not checked
     for (Op& op : test.history) op.phase = op.index < 2 ? Phase::main : Phase::final;
     CHECK(test.check().passed());
     test.options.strict = true;
@@ -206,7 +205,8 @@ TEST_CASE("a poll whose commit was refused comes before messages that nobody pol
   script.invoke(0, "send", json(R"([["send","1",5]])")).ok(0, json(R"([["send","1",[0,5]]])"));
   script.invoke(1, "poll", json(R"([["poll"]])")).fail(1);
   Recorded test("kafka", script);
-  test.history.back().error = {"not-supported", "`commit_offsets` returned an error: no"};
+  test.history.back().error = {"not-supported", "`commit_offsets`: no"};
+  test.history.back().extra["commits"] = {{"1", 0}};
   const std::vector<Explanation> found = test.check().explanations;
   CHECK(found[0].kind == "refused-commit");
   CHECK(found[2].kind == "unseen");
@@ -242,11 +242,6 @@ TEST_CASE("a test is invalid if any part of its results is") {
     test.options.availability = 0.89;
     CHECK(test.check().passed());
     test.options.availability = 0.9;  // as in Maelstrom
-  }
-  SECTION("messages in the name of others, in a strict test") {
-    test.violations.spoofed_senders["n1"] = {"c1", "n0", {{"type", "forwarded"}}};
-    CHECK(test.check().passed());
-    test.options.strict = true;
   }
   CHECK(test.check().verdict == Verdict::invalid);
 }

@@ -8,6 +8,7 @@
 #include "tests/eddy/cluster/nemesis.hpp"
 #include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/run/run.hpp"
+#include "tests/eddy/run/tests/test_freshness.hpp"
 
 using namespace eddy;
 
@@ -41,9 +42,10 @@ TestOptions solution_test(const std::string& workload, const std::string& fault,
 void check_passes(TestOptions options, std::uint64_t seed_count = seeds) {
   options.strict = true;
   for (options.seed = 1; options.seed <= seed_count; ++options.seed) {
-    const TrialResult results = run_trial(options).result;
-    INFO(command_line(options) << "\n" << format_summary(results));
-    CHECK(results.passed());
+    const Trial trial = run_trial(options);
+    INFO(command_line(options) << "\n" << format_summary(trial.result));
+    CHECK(trial.result.passed());
+    CHECK(staleness_in(trial) == std::set<std::string>{});
   }
 }
 

@@ -13,9 +13,6 @@
 namespace eddy {
 namespace {
 
-/// Tiny tests have hundreds of events, or thousands if nodes have heartbeats.
-constexpr std::uint64_t max_events = 100'000;
-
 constexpr std::hash<std::string> hash_of;
 
 std::uint64_t ticks(Time time) {
@@ -427,8 +424,7 @@ class ScheduleDriver : public TrialDriver {
 
   /// Releases the messages that were waiting for this event.
   void after_event(const std::string& member, bool is_timer) {
-    if (++log_.events > max_events)
-      throw NodeFailure(member, "never stops sending messages and setting timers");
+    ++log_.events;
     const std::size_t released = std::erase_if(deferred_, [&](const Deferred& each) {
       return each.receiver == member && (is_timer || !each.until_timer);
     });

@@ -86,15 +86,13 @@ TEST_CASE("shrinking keeps the anomaly and leaves little else") {
   CHECK(shrunk(options).operations == 2);
 }
 
-TEST_CASE("a fault is not required only because more can be checked without it") {
+TEST_CASE("a failure that needs no fault keeps none") {
   TestOptions options = failing("broadcast", "none");
   options.node_count = 2;  // these know nothing of each other
   options.strict = options.targeted = true;
   options.faults = {FaultKind::partition, FaultKind::loss};
-  REQUIRE_FALSE(run_trial(options).result.anomalies().contains("stale-read"));
   const Shrunk smallest = shrunk(options);
   CHECK(smallest.test.faults.empty());
-  CHECK(smallest.trial.result.anomalies().contains("stale-read"));
 }
 
 TEST_CASE("shrinking first cuts the test at the witness, and then keeps only its key") {
@@ -201,6 +199,7 @@ TEST_CASE("a race in a long test is shrunk without repeating its beginning", "[.
   sizes.erase(original);
   CHECK(*sizes.rbegin() < 50);
   CHECK(smallest.selected_operations->size() <= 6);
+  CHECK(smallest.faults.empty());  // none was requested
 }
 
 TEST_CASE("a process draws the same random numbers for an operation if others are removed") {

@@ -76,7 +76,6 @@ TEST_CASE("each bug is found and named") {
 
 TEST_CASE("some bugs are found by strict tests only") {
   for (const auto& [workload, bug, anomaly] : {Bug{"broadcast", "garbage-read", "never-broadcast"},
-                                               Bug{"broadcast", "slow-value", "stale-read"},
                                                Bug{"kafka", "forgotten-commit", "forgotten-commit"},
                                                Bug{"echo", "late-reply", "silenced"}}) {
     TestOptions options = broken(workload, bug);

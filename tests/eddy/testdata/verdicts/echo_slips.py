@@ -1,19 +1,25 @@
 #!/usr/bin/env python3
 """An echo node with the mistake that its argument names."""
-import os, sys, time, wire
+import os, sys, threading, time, wire
 count = 0
 def init(b):
     if "two_crashes" in sys.argv: b["node_ids"][1]  # it is never meant to run alone
+    if "thread_dies" in sys.argv: threading.Thread(target=lambda: b["neighbours"]).start()
+    if "waits_in_init" in sys.argv:
+        wire.send("seq-kv", {"type": "write", "key": "ready", "value": 1, "msg_id": 1})
+        time.sleep(1000)
     return {}
 def echo(b):
     global count
     count += 1
     print("got", b, file=sys.stderr, flush=True)
     if "two_crashes" in sys.argv and count == 3: b["typo"]
-    if "race" in sys.argv: print("WARNING: DATA RACE", file=sys.stderr, flush=True)
+    if "small_buffer" in sys.argv: sys.exit("error: input buffer is full")
+    if "race" in sys.argv: print("=" * 18 + "\nWARNING: DATA RACE", file=sys.stderr, flush=True)
     if "daemon" in sys.argv and count == 1 and os.fork() == 0:
         os.setsid()
         os.fork()
         time.sleep(1000)
     return {"echo": b["echo"]}
+if "slow_start" in sys.argv: time.sleep(12)
 wire.run(init=init, echo=echo)

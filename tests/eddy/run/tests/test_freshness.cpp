@@ -1,7 +1,8 @@
-// How soon writes must become visible: Checker::check_propagation().
+// How soon writes must become visible on this project's nodes.
+
+#include "tests/eddy/run/tests/test_freshness.hpp"
 
 #include "tests/catch.hpp"
-#include "tests/eddy/check/checker.hpp"
 #include "tests/eddy/check/tests/test_findings.hpp"
 #include "tests/eddy/check/tests/test_script.hpp"
 #include "tests/eddy/check/text.hpp"
@@ -24,8 +25,8 @@ CheckResult check_propagation(const std::string& workload, const Script& script,
     op.client = "c" + std::to_string(op.process);
     op.node = "n" + std::to_string(op.process % 3);
   }
-  return find_checker(workload).check_propagation(
-      history, {.nodes = {"n0", "n1", "n2"}, .latency = latency});
+  return eddy::check_propagation(workload, history,
+                                 {.nodes = {"n0", "n1", "n2"}, .latency = latency});
 }
 
 int stale_reads(const std::string& workload, const Script& script, Time latency = 0ms) {
