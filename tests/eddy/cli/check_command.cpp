@@ -103,8 +103,8 @@ RunCommand check_command(CLI::App& app) {
   const auto arguments = std::make_shared<CheckArguments>();
   arguments->test.workload = "";  // required, unless the test was saved
   app.add_option("FILE", arguments->file,
-                 "history.jsonl, Maelstrom's history.edn, or their directory (default:\nstandard "
-                 "input). A saved test's own options replace the defaults");
+                 "history.jsonl, Maelstrom's history.edn, or their directory\n"
+                 "(default: standard input). A saved test keeps its own options");
   add_switch(app, "--json", arguments->as_json, "print the checker's full result as JSON");
   add_test_options(app, arguments->test, {"--workload", "--strict", "--consistency-models"});
   return [&app, arguments](const Strings&) { return run_check(app, *arguments); };

@@ -49,7 +49,7 @@ void add_cluster_options(CLI::App& app, TestOptions& test) {
            "program to test (default in virtual time: this repository's solution)");
   add_switch(app, "--simulate", test.simulate, "run the nodes in virtual time, by tracing them");
   add_switch(app, "--lockstep", test.lockstep,
-             "faster virtual time, without tracing, for nodes that take their time\nand random "
+             "faster virtual time, without tracing, for nodes that take their\ntime and random "
              "numbers from the node library");
   const auto is_assignment = [](const std::string& text) {
     return contains(text, "=") && text[0] != '=' ? "" : "expected NAME=VALUE";
@@ -118,10 +118,9 @@ void add_network_options(CLI::App& app, TestOptions& test) {
 
 void add_checking_options(CLI::App& app, TestOptions& test) {
   app.option_defaults()->group("Checking options");
-  add_enum<CrashTolerance>(
-      app, "--crash-tolerance", crash_tolerance_names, test.crash_tolerance,
-      "data that must survive crashes: that on surviving nodes, or all that\nwas acknowledged "
-      "(default with crash-stop, and in fuzz with any\ncrash: durable)");
+  add_enum<CrashTolerance>(app, "--crash-tolerance", crash_tolerance_names, test.crash_tolerance,
+                           "which data must survive crashes (default with crash-stop,\n"
+                           "and in fuzz with any crash: durable)");
   app.add_option("--availability", test.availability,
                  "minimum fraction of operations that must succeed, or `total`")
       ->type_name("FRACTION")

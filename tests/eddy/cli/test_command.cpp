@@ -218,7 +218,7 @@ RunCommand fuzz_command(CLI::App& app) {
                     "--quiescent", "--message-budget", "--consistency-models"});
   app.get_option("--consistency-models")
       ->description(
-          "models that transactions must satisfy (default: read-committed for\ntxn-rw-register, "
+          "models that transactions must satisfy (default: read-committed\nfor txn-rw-register, "
           "strict-serializable for txn-list-append)");
   Strings faults = fault_names();
   faults.insert(faults.begin(), "default");

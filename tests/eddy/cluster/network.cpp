@@ -105,7 +105,6 @@ void Network::hold_back(const Envelope& envelope) {
   static constexpr Time max_wait_for_request = 2s;
   const Time delay = log_uniform(32ms, 4s, random_);
   const bool awaits_request = random_.chance(0.5);
-  const Time max_delay = awaits_request ? delay + max_wait_for_request : delay;
   loop_.after(delay, [=, this] {
     if (!awaits_request) return enqueue(envelope, Time(0));
     const Link link = {envelope.message->src, envelope.message->dest};

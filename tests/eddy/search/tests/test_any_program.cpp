@@ -163,7 +163,8 @@ TEST_CASE("a seed gives the same history in every language", "[.slow]") {
   if (succeeds({"ruby", "--version"})) check_repeats(test_of("echo", PROGRAMS "/echo.rb"));
   if (succeeds({"javac", "-d", directory.path, PROGRAMS "/Echo.java"})) {
     const fs::path script = directory.path / "java";
-    std::ofstream(script) << "#!/bin/sh\nexec java -cp " << directory.path.string() << " Echo\n";
+    std::ofstream(script) << "#!/bin/sh\nexec java -cp " << shell_quote(directory.path)
+                          << " Echo\n";
     fs::permissions(script, fs::perms::owner_all);
     check_repeats(test_of("echo", script));
   }
@@ -196,7 +197,7 @@ TEST_CASE("a sweep that passes says if its seeds may not repeat") {
   if (!can_trace()) return;
   TestOptions options = test_of("broadcast", "/bin/sh");
   options.time_limit_s = 1;
-  options.node_arguments = {"-c", "head /proc/sys/kernel/random/uuid >&2; exec $0",
+  options.node_arguments = {"-c", "head /proc/sys/kernel/random/uuid >&2; exec \"$0\"",
                             PROGRAMS "/node.py"};
   const SeedSearchResult found = search_seeds({resolve(options)}, {2});
   CHECK(found.passed == 2);
