@@ -395,5 +395,5 @@ TEST_CASE("each naive node fails as the README of its challenge shows", "[.slow]
     CHECK(eddy.run(test + node.passing_options) == 0);
   }
   CHECK(eddy.run("test -w echo --node-count 1 --bin build/echo/naive_echo") == 255);
-  CHECK(contains(eddy.output(), "does it flush its output"));
+  CHECK(contains(eddy.output(), "must be flushed"));
 }
