@@ -122,7 +122,8 @@ CheckResult check(const Checker& checker, const History& history, const CheckOpt
 History guaranteed_history(History history, CrashTolerance tolerance);
 
 /// Checks that the nodes' last reads agree, and that they lack nothing that was acknowledged or
-/// read earlier. After a crash, only the data that `tolerance` protects must be there.
+/// read earlier. After a crash, only the data that `tolerance` protects must be there. The metric
+/// "differences" lists the values on which nodes differ.
 CheckResult check_final_state(const Checker& checker, const History& history,
                               std::optional<CrashTolerance> tolerance);
 

@@ -94,13 +94,15 @@ void find_different_values(const FinalState& state, CheckResult& result) {
   for (const auto& [key, by_node] : state.values) {
     const KeyedValue& first = by_node.begin()->second;
     const Sentence of_key = key.is_null() ? "" : " for key " + mention_key(key);
-    for (const auto& [node, other] : by_node)
-      if (other.value != first.value)
-        result.add(
-            finding_kind::disagreement,
-            Sentence("{} read {}{}{} at the end, but {} read {}.", client_of(*first.read),
-                     first.read->f == "assign" ? "the committed offset " : "",
-                     mention_value(first.value), of_key, client_of(*other.read), other.value));
+    for (const auto& [node, other] : by_node) {
+      if (other.value == first.value) continue;
+      result.metrics["differences"].push_back({key, first.value, node, other.value});
+
+      result.add(finding_kind::disagreement,
+                 Sentence("{} read {}{}{} at the end, but {} read {}.", client_of(*first.read),
+                          first.read->f == "assign" ? "the committed offset " : "",
+                          mention_value(first.value), of_key, client_of(*other.read), other.value));
+    }
   }
 }
 

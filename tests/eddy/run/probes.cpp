@@ -11,7 +11,7 @@ constexpr Time max_retry_pause = 1s;
 
 /// Identifies the differences between nodes, whichever reads showed them.
 Json differences_in(const CheckResult& result) {
-  Json differences;
+  Json differences = result.metrics.value("differences", Json());
   for (const auto& [kind, findings] : result.findings)
     for (const Finding& each : findings)
       differences.push_back({each.count, each.sentence.key, each.sentence.value});

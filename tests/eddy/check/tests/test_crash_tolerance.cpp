@@ -165,3 +165,12 @@ TEST_CASE("with the tolerance none, a crash excuses lost data but not invented d
   CHECK(anomaly("[7]") == "");
   CHECK(anomaly("[8]") == "never-broadcast");
 }
+
+TEST_CASE("a difference is a new one if either node has changed") {
+  const auto differences = [](const char* of_n1, const char* of_n2) {
+    const History history = CrashTest("g-counter").finally("read", of_n1, of_n2).history();
+    return check_final_state(find_checker("g-counter"), history, {}).metrics.at("differences");
+  };
+  CHECK(differences("2", "1") != differences("2", "3"));
+  CHECK(differences("1", "2") != differences("3", "2"));
+}
