@@ -8,6 +8,11 @@ help=$(awk 'NR > 1 && !/^#/ { exit } NR > 1 { print substr($0, 3) }' "$0")
 # The project is complete without eddy.
 has_eddy() { [[ -d $root/tests/eddy ]]; }
 
+copy_sources() { # into this directory
+  tar -C "$root" -cf - --exclude='./build' --exclude='./build-*' --exclude=./store --exclude=./.git . |
+    tar -C "$1" -xf -
+}
+
 # Ends the script because of invalid arguments.
 usage() {
   echo "$help" >&2

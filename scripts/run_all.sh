@@ -1,20 +1,36 @@
 #!/usr/bin/env bash
-# run_all.sh [--simple] [OPTION...]: installs missing dependencies, builds the nodes and runs every
-# challenge.
-#   --simple          run the simple solutions of challenges 3 to 6 instead of the optimized ones
-#   --lockstep        run in virtual time, which takes seconds
-#   --only PART,...   run only these parts or challenges: 3,5c
-#   --maelstrom PATH  run the tests with Maelstrom
-# `build/eddy suite --help` lists the other options.
+# run_all.sh [OPTION...]: installs missing dependencies, builds the nodes and runs every challenge.
+# The judge is eddy, which needs no JVM, unless you ask for Maelstrom.
+#   --maelstrom [PATH]       use Maelstrom: this one, or else the one on the PATH, or else release
+#                            0.2.4, which is downloaded into build/
+#   --only PART,...          run only these parts or challenges: 3,5c
+#   --simple                 run the simple solutions of challenges 3 to 6
+#   --program PART=FILE,...  run other programs: 3c=./gossip,5=./log
+#   --lockstep               run in virtual time, which takes seconds. Other programs need --simulate
+# `build/eddy suite --help` lists eddy's other options.
 source "$(dirname "$0")/common.sh"
+
+arguments=" $* "
+has_option() { [[ $arguments == *" $1"[\ =]* ]]; }
+
+if has_option --maelstrom; then
+  command -v python3 >/dev/null || "$root/scripts/setup.sh"
+  exec "$root/scripts/run_maelstrom.py" "$@"
+fi
+if ! has_eddy; then
+  echo "run_all: this tree has no tests/eddy. Run: scripts/run_all.sh --maelstrom" >&2
+  exit 254
+fi
 
 targets=(eddy challenges)
 command=("$root/build/eddy" suite)
 for argument in "$@"; do
-  if [[ $argument != --simple ]]; then
-    command+=("$argument")
-    continue
-  fi
+  [[ $argument == --simple ]] || command+=("$argument")
+done
+if has_option --simulate && ! has_option --lockstep && ! has_option --program && ! has_option --bin-dir; then
+  command+=(--lockstep) # only this project's nodes are known to support it
+fi
+if has_option --simple; then
   targets=(eddy echo unique_ids simple_solutions)
   programs=1=$root/build/echo/echo,2=$root/build/unique_ids/unique_ids
   for challenge in 3=broadcast 4=g_counter 5=kafka_log 6=txn_rw_register; do
@@ -22,7 +38,10 @@ for argument in "$@"; do
     programs+=,${challenge%=*}=$root/build/$name/simple_$name
   done
   command+=(--program "$programs")
-done
+fi
 
 "$root/scripts/build.sh" "${targets[@]}"
-exec "${command[@]}"
+status=0
+"${command[@]}" || status=$?
+has_option --json || echo "To let Maelstrom judge, run: scripts/run_all.sh --maelstrom"
+exit "$status"

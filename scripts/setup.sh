@@ -39,6 +39,7 @@ if [[ $(uname) == Darwin ]]; then
   for i in "${!packages[@]}"; do
     case ${packages[i]} in
       clang* | libclang-rt-dev) packages[i]=llvm ;;
+      default-jre-headless) packages[i]=openjdk ;;
       gnuplot-nox) packages[i]=gnuplot ;;
       libcli11-dev) packages[i]=cli11 ;;
       libfmt-dev) packages[i]=fmt ;;

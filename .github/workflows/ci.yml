@@ -17,6 +17,17 @@ jobs:
         with:
           name: runs-${{ strategy.job-index }}
           path: store/
+  # The challenges under the real Maelstrom.
+  maelstrom:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        solutions: ["", "--simple"]
+    steps:
+      - uses: actions/checkout@v4
+      - run: scripts/run_all.sh --maelstrom ${{ matrix.solutions }}
   # Each source must compile by itself.
   plain:
     runs-on: ubuntu-latest
