@@ -5,16 +5,17 @@
 #include <optional>
 #include <set>
 
-#include "glomers/replication/replica.hpp"
-#include "glomers/replication/shared_log.hpp"
+#include "glomers/causal_broadcast/causal_broadcast.hpp"
+#include "glomers/shared_log/shared_log.hpp"
 
 namespace glomers {
 
-/// Each value is an entry of a Replica or, if durable, a command of a SharedLog. Both choose their
-/// own routes, so `topology` is acknowledged and ignored.
+/// Each value is an entry of a CausalBroadcast or, if durable, a command of a SharedLog. Both
+/// choose their own routes, so `topology` is acknowledged and ignored.
 class Broadcast {
  public:
-  /// Part 3d allows 600 ms. The rest is for what a Replica cannot plan for, such as a late timer.
+  /// Part 3d allows 600 ms. The rest is for what a CausalBroadcast cannot plan for, such as a late
+  /// timer.
   static constexpr Time default_latency_budget = 600ms - 40ms;
 
   Broadcast(Node& node, bool is_durable, Time latency_budget) {
@@ -24,9 +25,9 @@ class Broadcast {
                                             .save = [this] { return values_; },
                                             .load = [this](const Json& state) { load(state); }});
     else
-      replica_.emplace(node,
-                       Replica::Options{.deliver = [this](const auto& it) { insert(it.value); },
-                                        .latency_budget = latency_budget});
+      broadcast_.emplace(
+          node, CausalBroadcast::Options{.deliver = [this](const auto& it) { insert(it.value); },
+                                         .latency_budget = latency_budget});
 
     node.on("broadcast", [this, &node](const Message& request) {
       add(request.body.at("message"), [&node, request] {
@@ -48,7 +49,7 @@ class Broadcast {
   void add(const Json& value, const std::function<void()>& done) {
     if (texts_.contains(to_text(value))) return done();
     if (log_) return log_->submit(value, [done](const Json&) { done(); });
-    replica_->append(value);
+    broadcast_->append(value);
     done();
   }
 
@@ -65,7 +66,7 @@ class Broadcast {
 
   std::vector<Json> values_;     ///< in the order of arrival
   std::set<std::string> texts_;  ///< Json's own comparison would confuse -1 with 2^64 - 1
-  std::optional<Replica> replica_;
+  std::optional<CausalBroadcast> broadcast_;
   std::optional<SharedLog> log_;
 };
 

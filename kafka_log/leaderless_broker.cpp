@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "glomers/replication/replica.hpp"
+#include "glomers/causal_broadcast/causal_broadcast.hpp"
 #include "kafka_log/broker.hpp"
 
 namespace kafka {
@@ -31,11 +31,11 @@ class LeaderlessBroker : public Broker {
  public:
   explicit LeaderlessBroker(Node& node)
       : node_(node),
-        replica_(node, {.deliver = [this](const Replica::Entry& entry) { apply(entry); },
-                        .check_entry = check_entry,
-                        .latency_budget = max_lag / 2}) {
+        broadcast_(node, {.deliver = [this](const CausalBroadcast::Entry& entry) { apply(entry); },
+                          .check_entry = check_entry,
+                          .latency_budget = max_lag / 2}) {
     node.pause_requests();
-    node.on_ready([this] { replica_.append({{"start", true}}); });
+    node.on_ready([this] { broadcast_.append({{"start", true}}); });
   }
 
   void send(const std::string& key, const Json& msg, std::function<void(Offset)> done) override {
@@ -43,13 +43,13 @@ class LeaderlessBroker : public Broker {
     const auto index = static_cast<Offset>(node_.index());
     const Offset end = keys_[key].end;
     const Offset offset = end + (index - end % nodes + nodes) % nodes;
-    replica_.append({{"key", key}, {"offset", offset}, {"msg", msg}});
+    broadcast_.append({{"key", key}, {"offset", offset}, {"msg", msg}});
     done(offset);
   }
 
   void commit(Offsets offsets, std::function<void()> done) override {
     for (const auto& [key, offset] : offsets)
-      if (!is_committed(key, offset)) replica_.append({{"key", key}, {"commit", offset}});
+      if (!is_committed(key, offset)) broadcast_.append({{"key", key}, {"commit", offset}});
     done();
   }
 
@@ -71,16 +71,16 @@ class LeaderlessBroker : public Broker {
     read_uint53(entry.at(number), number);
   }
 
-  void apply(const Replica::Entry& entry) {
+  void apply(const CausalBroadcast::Entry& entry) {
     const Json& value = entry.value;
     if (value.contains("start")) {
       // A delayed batch of the node's previous process could contain offsets that it reassigns.
-      if (!started_.insert(entry.author).second) replica_.fence(entry.author);
-      replica_.append({{"welcome", entry.id.log}});
+      if (!started_.insert(entry.author).second) broadcast_.fence(entry.author);
+      broadcast_.append({{"welcome", entry.id.log}});
     } else if (value.contains("welcome")) {
       // Each process of a node welcomes every log, but one welcome is enough.
-      welcomes_[{entry.author, value["welcome"]}].merge(entry.id, entry.id, replica_);
-      if (value["welcome"] == replica_.own_log()) on_welcome(entry.author);
+      welcomes_[{entry.author, value["welcome"]}].merge(entry.id, entry.id, broadcast_);
+      if (value["welcome"] == broadcast_.own_log()) on_welcome(entry.author);
     } else if (value.contains("msg")) {
       state_.partitions[value["key"]].messages.emplace(value["offset"], value["msg"]);
       promise(value["key"], value["offset"].get<Offset>() + 1);
@@ -88,7 +88,7 @@ class LeaderlessBroker : public Broker {
       on_promise(value["key"], value["promise"], entry);
     } else {
       MaxRegister<Offset>& committed = keys_[value["key"]].committed;
-      committed.merge(value["commit"], entry.id, replica_);
+      committed.merge(value["commit"], entry.id, broadcast_);
       state_.committed[value["key"]] = committed.value();
     }
   }
@@ -98,9 +98,9 @@ class LeaderlessBroker : public Broker {
       node_.after(0s, [this] { begin_serving(); });  // after the rest of the batch
   }
 
-  void on_promise(const std::string& name, Offset promised, const Replica::Entry& entry) {
+  void on_promise(const std::string& name, Offset promised, const CausalBroadcast::Entry& entry) {
     Key& key = keys_[name];
-    key.promises[entry.author].merge(promised, entry.id, replica_);
+    key.promises[entry.author].merge(promised, entry.id, broadcast_);
     if (key.promises.size() < node_.ids().size()) return;
     const auto value_of = [](const auto& promise) { return promise.second.value(); };
     state_.partitions[name].high_watermark =
@@ -111,7 +111,7 @@ class LeaderlessBroker : public Broker {
     Key& key = keys_[name];
     key.end = std::max(key.end, end);
     if (is_serving_ && key.promises[node_.index()].value() < key.end)
-      replica_.append({{"key", name}, {"promise", key.end}});
+      broadcast_.append({{"key", name}, {"promise", key.end}});
   }
 
   void begin_serving() {
@@ -126,7 +126,7 @@ class LeaderlessBroker : public Broker {
   std::map<std::pair<NodeIndex, Json>, MaxRegister<EntryId>> welcomes_;  ///< by author and log
   std::set<NodeIndex> welcomed_by_;
   bool is_serving_ = false;
-  Replica replica_;
+  CausalBroadcast broadcast_;
 };
 
 }  // namespace

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "glomers/replication/replica.hpp"
-#include "glomers/replication/shared_log.hpp"
+#include "glomers/causal_broadcast/causal_broadcast.hpp"
+#include "glomers/shared_log/shared_log.hpp"
 
 namespace glomers {
 
@@ -50,9 +50,10 @@ class CausalRegisters : public Registers {
  public:
   explicit CausalRegisters(Node& node)
       : node_(node),
-        replica_(node, {.deliver = [this](const Replica::Entry& entry) { apply(entry); },
-                        .check_entry = [](const Json& entry) { read_uint53(entry.at(2), "time"); },
-                        .latency_budget = latency_budget}) {}
+        broadcast_(node,
+                   {.deliver = [this](const CausalBroadcast::Entry& entry) { apply(entry); },
+                    .check_entry = [](const Json& entry) { read_uint53(entry.at(2), "time"); },
+                    .latency_budget = latency_budget}) {}
 
   void submit(const Json& txn, SharedLog::Done done) override {
     clock_us_ = std::max(clock_us_ + 1, to_us(node_.wall_clock()));
@@ -82,14 +83,14 @@ class CausalRegisters : public Registers {
   // An entry is one write: [key, value, time].
 
   void write(const Json& key, const Json& value) override {
-    replica_.append(Json::array({key, value, clock_us_}));
+    broadcast_.append(Json::array({key, value, clock_us_}));
   }
 
-  void apply(const Replica::Entry& entry) {
+  void apply(const CausalBroadcast::Entry& entry) {
     const auto time_us = entry.value[2].get<std::int64_t>();
     clock_us_ = std::max(clock_us_, time_us);
     const Write write = {time_us, entry.id, entry.value[1]};
-    registers_[to_text(entry.value[0])].merge(write, entry.id, replica_);
+    registers_[to_text(entry.value[0])].merge(write, entry.id, broadcast_);
   }
 
   Node& node_;
@@ -98,7 +99,7 @@ class CausalRegisters : public Registers {
   /// that the node has seen. With a plain Lamport clock, the writes of a restarted node would lose
   /// to older ones.
   std::int64_t clock_us_ = 0;
-  Replica replica_;
+  CausalBroadcast broadcast_;
 };
 
 /// Every node runs all transactions in the order of the shared log, so they are strictly

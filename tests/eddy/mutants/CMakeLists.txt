@@ -21,7 +21,7 @@ set(library ${PROJECT_SOURCE_DIR}/common/glomers)
 set(engines ${root}/common/glomers/replication)
 add_library(mutant_library STATIC ${root}/common/glomers/node.cpp ${engines}/link.cpp
   ${engines}/replica.cpp ${engines}/send_policy.cpp ${engines}/shared_log.cpp
-  ${library}/replication/log_format.cpp
+  ${library}/shared_log/log_format.cpp
   ${library}/body.cpp ${library}/json.cpp ${library}/message.cpp ${library}/options.cpp
   ${library}/lockstep.cpp ${library}/runtime.cpp ${library}/services.cpp ../examples/raft/storage.cpp
   ${root}/tests/eddy/examples/raft/raft.cpp ${root}/tests/eddy/examples/raft/replicated_state.cpp)

@@ -1,6 +1,6 @@
 // A durable counter on a SharedLog.
 
-#include "glomers/replication/shared_log.hpp"
+#include "glomers/shared_log/shared_log.hpp"
 
 using namespace glomers;
 

@@ -18,19 +18,26 @@ struct CommandBatch {
   std::string session;      ///< identifies the process
   std::int64_t number = 0;  ///< within the session; the first is 1
   std::vector<Json> commands;
+
+  auto id() const { return std::tie(session, number); }
 };
 
 /// Successive batches of the log. Pages are numbered from 0.
 using Page = std::vector<CommandBatch>;
+
+/// A page is closed once it has this size. Larger pages cost bytes, because each append sends the
+/// open page twice. Smaller ones cost messages, because each page is stored and read by itself.
+constexpr std::size_t page_bytes = 640;
 
 /// Successive pages of the log. The last one is *open*: the log may have more batches in that page.
 /// The others are *closed*, and never change.
 struct Segment {
   std::int64_t first_page = 0;
   std::vector<Page> pages = {Page()};  ///< never empty
-  std::int64_t writer = 0;             ///< the index of the node that appended last
+  std::size_t writer = 0;              ///< the index of the node that appended last
 
   std::int64_t open_page() const { return first_page + std::ssize(pages) - 1; }
+  auto end() const { return std::pair(open_page(), pages.back().size()); }
   const Page& page(std::int64_t number) const {
     return pages.at(static_cast<std::size_t>(number - first_page));
   }
@@ -38,10 +45,12 @@ struct Segment {
   Segment from_page(std::int64_t number) const;
 };
 
+using Sessions = std::map<std::string, std::int64_t>;  ///< the number of the last batch of each
+
 /// The state after all pages before `open_page`, and possibly a part of that one.
 struct LogSnapshot {
   std::int64_t open_page = 0;
-  std::map<std::string, std::int64_t> sessions;  ///< the number of the last batch of each
+  Sessions sessions;
   Json state;
 };
 

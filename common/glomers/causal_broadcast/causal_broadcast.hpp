@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "glomers/causal_broadcast/send_policy.hpp"
 #include "glomers/node.hpp"
-#include "glomers/replication/send_policy.hpp"
 
 namespace glomers {
 
@@ -18,7 +18,7 @@ namespace glomers {
 /// - Atomic: the entries that one handler appends arrive together.
 ///
 /// Once all nodes hold everything, nothing is sent and no timer runs.
-class Replica {
+class CausalBroadcast {
  public:
   struct Entry {
     EntryId id;
@@ -38,9 +38,9 @@ class Replica {
   };
 
   /// Must be constructed before the node receives `init`.
-  Replica(Node& node, Options options);
-  Replica(const Replica&) = delete;
-  Replica& operator=(const Replica&) = delete;
+  CausalBroadcast(Node& node, Options options);
+  CausalBroadcast(const CausalBroadcast&) = delete;
+  CausalBroadcast& operator=(const CausalBroadcast&) = delete;
 
   /// Appends to this node's log. The node must be ready.
   void append(const Json& value);
@@ -73,12 +73,12 @@ class Replica {
 template <class T>
 class MaxRegister {
  public:
-  void merge(T value, EntryId entry, Replica& replica) {
+  void merge(T value, EntryId entry, CausalBroadcast& broadcast) {
     if (!(value < value_)) {
       value_ = std::move(value);
       std::swap(entry, entry_);
     }
-    replica.erase(entry);
+    broadcast.erase(entry);
   }
 
   const T& value() const { return value_; }

@@ -1,8 +1,9 @@
-#include "glomers/replication/replica.hpp"
+#include "glomers/causal_broadcast/causal_broadcast.hpp"
 
 namespace glomers {
 
-Replica::Replica(Node& node, Options options) : node_(node), options_(std::move(options)) {
+CausalBroadcast::CausalBroadcast(Node& node, Options options)
+    : node_(node), options_(std::move(options)) {
   node_.on_ready([this] {
     const std::uint64_t incarnation = node_.random().below(std::uint64_t{1} << 32);
     own_log_ = static_cast<LogId>(incarnation * node_.ids().size() + node_.index());
@@ -12,22 +13,22 @@ Replica::Replica(Node& node, Options options) : node_(node), options_(std::move(
   node_.on(Batch::type, [this](const Message& message) { receive(message); });
 }
 
-void Replica::append(const Json& value) {
-  ensure(policy_.has_value(), "a replica appends once its node is ready: see on_ready()");
+void CausalBroadcast::append(const Json& value) {
+  ensure(policy_.has_value(), "a broadcast appends once its node is ready: see on_ready()");
   policy_->add_unsent(nullptr);
   add({own_log_, logs_[own_log_].last + 1}, value);
 }
 
-void Replica::erase(const EntryId& id) {
+void CausalBroadcast::erase(const EntryId& id) {
   if (const auto log = logs_.find(id.log); log != logs_.end())
     log->second.entries.erase(id.position);
 }
 
-void Replica::fence(NodeIndex peer) {
+void CausalBroadcast::fence(NodeIndex peer) {
   if (peer != node_.index()) policy_->peer(node_.ids()[peer]).link.fence();
 }
 
-void Replica::receive(const Message& message) {
+void CausalBroadcast::receive(const Message& message) {
   // Nothing changes until the whole message has been checked.
   SendPolicy::Peer& peer = policy_->peer(message.src);
   const auto batch = from_body<Batch>(message.body);
@@ -50,12 +51,12 @@ void Replica::receive(const Message& message) {
   if (has_new_entries) policy_->add_unsent(&peer);
 }
 
-void Replica::check_position(const EntryId& id) const {
+void CausalBroadcast::check_position(const EntryId& id) const {
   if (id.log == own_log_ && id.position > logs_.at(own_log_).last)
     throw RpcError(ErrorCode::malformed_request, "refers to an entry that this node never wrote");
 }
 
-void Replica::add(const EntryId& id, const Json& value) {
+void CausalBroadcast::add(const EntryId& id, const Json& value) {
   Log& log = logs_[id.log];
   ensure(id.position > log.last, "each log's entries are delivered once, and in order");
   log.last = id.position;

@@ -1,4 +1,4 @@
-#include "glomers/replication/send_policy.hpp"
+#include "glomers/causal_broadcast/send_policy.hpp"
 
 #include <algorithm>
 

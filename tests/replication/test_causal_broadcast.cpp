@@ -268,16 +268,16 @@ TEST_CASE("25 nodes keep the latency budget with few messages, even after one ha
   Time slowest{0};
   Time measured_from = never;
   TestCluster c(25, [&](Node& node) {
-    const auto note_delay = [&](const Replica::Entry& entry) {
+    const auto note_delay = [&](const CausalBroadcast::Entry& entry) {
       const Time appended(entry.value.get<std::int64_t>());
       if (appended >= measured_from) slowest = std::max(slowest, node.now() - appended);
     };
-    const auto replica = std::make_shared<Replica>(
-        node, Replica::Options{.deliver = note_delay, .latency_budget = 560ms});
-    node.on("append", [&node, replica = replica.get()](const Message&) {
-      replica->append(node.now().count());
+    const auto broadcast = std::make_shared<CausalBroadcast>(
+        node, CausalBroadcast::Options{.deliver = note_delay, .latency_budget = 560ms});
+    node.on("append", [&node, broadcast = broadcast.get()](const Message&) {
+      broadcast->append(node.now().count());
     });
-    node.keep(replica);
+    node.keep(broadcast);
   });
   c.set_latency(100ms);
   const auto load = [&](int entries) {
@@ -301,15 +301,15 @@ TEST_CASE("a restarted node receives only the entries that are not superseded") 
   std::map<std::string, int> delivered;
   std::map<std::string, int> greatest;
   TestCluster c(3, [&](Node& node) {
-    const auto replica = std::make_shared<std::optional<Replica>>();
-    const auto deliver = [&, self = replica.get(),
-                          max = MaxRegister<int>()](const Replica::Entry& entry) mutable {
+    const auto broadcast = std::make_shared<std::optional<CausalBroadcast>>();
+    const auto deliver = [&, self = broadcast.get(),
+                          max = MaxRegister<int>()](const CausalBroadcast::Entry& entry) mutable {
       max.merge(entry.value, entry.id, **self);
       ++delivered[node.id()];
       greatest[node.id()] = max.value();
     };
-    replica->emplace(node, Replica::Options{.deliver = deliver});
-    node.on("append", [replica](const Message& m) { (*replica)->append(m.body.at("value")); });
+    broadcast->emplace(node, CausalBroadcast::Options{.deliver = deliver});
+    node.on("append", [broadcast](const Message& m) { (*broadcast)->append(m.body.at("value")); });
   });
   for (std::size_t i = 1; i <= 100; ++i) {
     c.ask(c.ids()[i % 3], {{"type", "append"}, {"value", i}});

@@ -1,4 +1,4 @@
-#include "glomers/replication/link.hpp"
+#include "glomers/causal_broadcast/link.hpp"
 
 #include <algorithm>
 

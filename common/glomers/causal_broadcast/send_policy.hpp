@@ -2,9 +2,9 @@
 
 #include <vector>
 
+#include "glomers/causal_broadcast/link.hpp"
+#include "glomers/causal_broadcast/ticks.hpp"
 #include "glomers/node.hpp"
-#include "glomers/replication/link.hpp"
-#include "glomers/replication/ticks.hpp"
 
 namespace glomers {
 

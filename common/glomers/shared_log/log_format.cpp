@@ -1,4 +1,4 @@
-#include "glomers/replication/log_format.hpp"
+#include "glomers/shared_log/log_format.hpp"
 
 #include <algorithm>
 

@@ -1,0 +1,71 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "glomers/shared_log/appender.hpp"
+
+namespace glomers {
+
+/// A replicated state machine whose log is in lin-kv, as in Tango (Balakrishnan et al., 2013).
+/// Commands are linearizable and durable, and a node that reaches lin-kv needs no other node.
+///
+/// LogStore keeps the log, and StateMachine applies it. Safety rests on these two alone. This class
+/// and Appender only pass batches to the first, and parts of the log to the second.
+class SharedLog {
+ public:
+  struct Options {
+    /// Runs a command, on every node, and returns its result. Must be deterministic and not throw.
+    std::function<Json(const Json& command)> apply;
+    /// Throws if `apply` could not run the command.
+    std::function<void(const Json& command)> check;
+    /// Save and restore the whole state, so that a node need not read all that it has missed. If
+    /// the saved state is malformed, `load` must throw before it changes anything.
+    std::function<Json()> save;
+    std::function<void(const Json& state)> load;
+    /// How long a node waits after a round, so that more commands share the next one.
+    Time linger = 2ms;
+  };
+
+  using Done = std::function<void(const Json& result)>;
+
+  /// Must be constructed before the node receives `init`.
+  SharedLog(Node& node, const Options& options);
+  SharedLog(const SharedLog&) = delete;
+  SharedLog& operator=(const SharedLog&) = delete;
+
+  /// Appends a command, and calls back with its result. Throws what Options::check throws.
+  void submit(Json command, Done done);
+
+  /// Calls back once this node's state is recent: it lacks only commands of the last 15 ms and two
+  /// round trips to lin-kv before the call. On a node that is busy with commands, this takes no
+  /// message. For a linearizable read, submit a command.
+  void read(std::function<void()> done);
+
+ private:
+  void start_round();
+  void append();
+  void propose();
+  void end_round();
+  bool has_commands() const { return !commands_.empty() || appender_.has_batches(); }
+
+  void catch_up();
+  void read_snapshot();
+  void read_pages();
+  std::int64_t missing_pages() const { return store_.tail().first_page - state_.open_page(); }
+  std::size_t bytes_between_snapshots() const;
+
+  Node& node_;
+  StateMachine state_;
+  LogStore store_;
+  Appender appender_;
+
+  std::vector<Json> commands_;                          ///< for the next proposal
+  std::vector<Done> callbacks_;                         ///< one per command
+  std::multimap<Time, std::function<void()>> readers_;  ///< by the oldest state that they accept
+  Time up_to_date_at_ = long_ago;                       ///< all that the log had by then is applied
+  TimerId round_timer_ = {};
+};
+
+}  // namespace glomers
