@@ -14,14 +14,13 @@ namespace glomers {
 /// choose their own routes, so `topology` is acknowledged and ignored.
 class Broadcast {
  public:
-  /// Part 3d allows 600 ms. The rest is for what a CausalBroadcast cannot plan for, such as a late
-  /// timer.
-  static constexpr Time default_latency_budget = 600ms - 40ms;
+  /// Part 3d allows 600 ms. The rest is for delays that the nodes cannot plan for.
+  static constexpr Time default_latency_budget = 450ms;
 
   Broadcast(Node& node, bool is_durable, Time latency_budget) {
     if (is_durable)
       log_.emplace(node, SharedLog::Options{.apply = [this](const Json& v) { return insert(v); },
-                                            .check = [](const Json&) {},
+
                                             .save = [this] { return values_; },
                                             .load = [this](const Json& state) { load(state); }});
     else
@@ -30,9 +29,9 @@ class Broadcast {
                                          .latency_budget = latency_budget});
 
     node.on("broadcast", [this, &node](const Message& request) {
-      add(request.body.at("message"), [&node, request] {
-        node.reply(request, {{"type", "broadcast_ok"}});
-      });
+      const Json value = read_field(request.body, "message");
+      check_size(value, "field 'message'");
+      add(value, [&node, request] { node.reply(request, {{"type", "broadcast_ok"}}); });
     });
     node.on("read", [this, &node](const Message& request) {
       const auto reply = [this, &node, request] {

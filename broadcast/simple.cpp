@@ -11,11 +11,7 @@
 
 using namespace glomers;
 
-/// Json's own order would confuse -1 with 2^64 - 1.
-struct ByText {
-  bool operator()(const Json& a, const Json& b) const { return to_text(a) < to_text(b); }
-};
-using Values = std::set<Json, ByText>;
+using Values = std::set<std::int64_t>;
 
 constexpr Time gossip_interval = 150ms;
 
@@ -25,41 +21,43 @@ int main(int argc, char** argv) {
   Values values;
   std::map<std::string, Values> unacknowledged;  // by neighbour
 
-  const auto learn = [&](const Json& value, const std::string& sender) {
+  const auto learn = [&](std::int64_t value, const std::string& sender) {
     if (!values.insert(value).second) return;
     for (auto& [neighbour, pending] : unacknowledged)
       if (neighbour != sender) pending.insert(value);
   };
-  const auto gossip = [&](const std::string& neighbour) {
-    const Values batch = unacknowledged[neighbour];
-    if (batch.empty()) return;
-    const auto on_reply = [&, neighbour, batch](const RpcResult& result) {
-      if (!result.ok()) return;
-      for (const Json& value : batch) unacknowledged[neighbour].erase(value);
-    };
-    node.rpc(neighbour, {{"type", "gossip"}, {"values", batch}}, on_reply);
+  const auto gossip = [&] {
+    for (const auto& [neighbour, pending] : unacknowledged)
+      if (!pending.empty()) node.send(neighbour, {{"type", "gossip"}, {"values", pending}});
   };
 
   node.on_init([&] {
     const std::string& hub = node.ids().front();
-    for (const std::string& neighbour : node.id() == hub ? node.peers() : std::vector{hub}) {
-      unacknowledged[neighbour] = {};
-      node.every(gossip_interval, [&, neighbour] { gossip(neighbour); });
-    }
+    for (const std::string& peer : node.peers())
+      if (node.id() == hub || peer == hub) unacknowledged[peer] = {};
+    node.every(gossip_interval, gossip);
   });
+
   node.on("topology", [&](const Message& request) {
     node.reply(request, {{"type", "topology_ok"}});
   });
   node.on("broadcast", [&](const Message& request) {
-    learn(request.body.at("message"), request.src);
+    learn(read_field<std::int64_t>(request.body, "message"), request.src);
     node.reply(request, {{"type", "broadcast_ok"}});
-  });
-  node.on("gossip", [&](const Message& request) {
-    for (const Json& value : request.body.at("values")) learn(value, request.src);
-    node.reply(request, {{"type", "gossip_ok"}});
   });
   node.on("read", [&](const Message& request) {
     node.reply(request, {{"type", "read_ok"}, {"messages", values}});
+  });
+
+  // An acknowledgement names its values, so it counts however late it arrives.
+  node.on_peer("gossip", [&](const Message& message) {
+    const auto received = read_field<Values>(message.body, "values");
+    for (const std::int64_t value : received) learn(value, message.src);
+    node.send(message.src, {{"type", "ack"}, {"values", received}});
+  });
+  node.on_peer("ack", [&](const Message& message) {
+    for (const std::int64_t value : read_field<Values>(message.body, "values"))
+      unacknowledged[message.src].erase(value);
   });
   return node.run();
 }

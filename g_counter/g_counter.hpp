@@ -13,23 +13,17 @@ namespace glomers {
 class GCounter {
  public:
   explicit GCounter(Node& node) : node_(node), store_(seq_kv(node)) {
-    node.on_init([this] { process_ = random_number(); });
-    node.on<Add>([this](const Message& request, const Add& body) { add(request, body.delta); });
+    node.on_init([this] { incarnation_ = random_number(); });
+    node.on("add", [this](const Message& request) { add(request); });
     node.on("read", [this](const Message& request) { read(request); });
   }
 
  private:
-  struct Add {
-    static constexpr const char* type = "add";
-    std::int64_t delta = 0;
-    static constexpr auto fields = std::tuple(field("delta", &Add::delta));
-  };
-
   /// Keeps a node's total below 2^53 for at least two million adds.
   static constexpr std::int64_t max_delta = std::int64_t{1} << 32;
 
   /// How long reads use the cached totals. Refreshing them costs two messages per node.
-  static constexpr Time max_cache_age = 3s;
+  static constexpr Time max_cache_age = 1s;
 
   /// How long a read waits for seq-kv before it settles for the cached totals. It must be answered
   /// within the reply limit.
@@ -40,7 +34,7 @@ class GCounter {
   /// What a node stores in seq-kv, under its id.
   struct Record {
     std::int64_t total = 0;   ///< of all adds that this node has accepted
-    std::int64_t writer = 0;  ///< identifies the process that wrote the record
+    std::int64_t writer = 0;  ///< the incarnation that wrote the record
 
     bool operator==(const Record&) const = default;
     Json to_json() const { return {total, writer}; }
@@ -59,7 +53,8 @@ class GCounter {
 
   // Adding.
 
-  void add(const Message& request, std::int64_t delta) {
+  void add(const Message& request) {
+    const auto delta = read_field<std::int64_t>(request.body, "delta");
     if (delta < 0 || delta > max_delta) throw_malformed("delta", "is out of range");
     if (delta == 0) return node_.reply(request, {{"type", "add_ok"}});  // nothing to store
     waiting_.requests.push_back(request);
@@ -74,9 +69,12 @@ class GCounter {
   }
 
   void write() {
-    const Record next = {own_.total + writing_.sum, process_};
-    const auto on_reply = [this, next](const RpcResult& result) {
-      if (result.ok()) return acknowledge(next);
+    const Record next = {own_.total + writing_.sum, incarnation_};
+    const auto on_reply = [this, next, sent = node_.now()](const RpcResult& result) {
+      if (result.ok()) {
+        added_at_ = sent;
+        return acknowledge(next);
+      }
       // Either an earlier attempt has succeeded, or a process from before a restart has written
       // the record. Both may have stored the same total, but not the same writer.
       read_record(node_.id(), [this, next](const Record& stored) {
@@ -102,24 +100,33 @@ class GCounter {
   void read(const Message& request) {
     if (node_.now() < refreshed_at_ + max_cache_age) return reply_with_sum(request);
     readers_.push_back(request);
-    if (pending_records_ == 0) refresh();
+    if (!is_refreshing_) refresh();
     // A new process has to wait: its cache may lack even the adds of this very client.
     if (readers_.size() == 1 && refreshed_at_ != long_ago)
       read_timer_ = node_.after(max_read_delay, [this] { serve_readers(); });
   }
 
-  /// seq-kv may show a node any state since that node's last write, so this begins with a write.
+  /// seq-kv may show a node any state since that node's last write, so this needs a recent write.
+  /// If that was an add, the node also knows its own total.
   void refresh() {
-    pending_records_ = node_.ids().size();
+    is_refreshing_ = true;
+    if (node_.now() < added_at_ + max_cache_age / 4 && node_.ids().size() > 1)
+      return read_totals(node_.peers(), added_at_);
     const auto on_written = [this, began = node_.now()](const RpcResult&) {
-      for (const std::string& id : node_.ids())
-        read_record(id, [this, began](const Record&) {
-          if (--pending_records_ > 0) return;
-          refreshed_at_ = began;
-          serve_readers();
-        });
+      read_totals(node_.ids(), began);
     };
     store_.write("sync/" + node_.id(), random_number(), on_written, until_reply);
+  }
+
+  void read_totals(const std::vector<std::string>& ids, Time written_at) {
+    const auto missing = std::make_shared<std::size_t>(ids.size());
+    for (const std::string& id : ids)
+      read_record(id, [this, missing, written_at](const Record&) {
+        if (--*missing > 0) return;
+        is_refreshing_ = false;
+        refreshed_at_ = written_at;
+        serve_readers();
+      });
   }
 
   void serve_readers() {
@@ -160,15 +167,16 @@ class GCounter {
   Node& node_;
   Kv store_;
 
-  std::int64_t process_ = 0;  ///< new each time the node starts
-  Record own_;                ///< this node's record, as far as this process knows
-  Batch writing_;             ///< empty unless a write is in progress
-  Batch waiting_;             ///< for the next write
+  std::int64_t incarnation_ = 0;  ///< new each time the node starts
+  Record own_;                    ///< this node's record, as far as this process knows
+  Time added_at_ = long_ago;      ///< when the last successful write of that record was sent
+  Batch writing_;                 ///< empty unless a write is in progress
+  Batch waiting_;                 ///< for the next write
 
   std::map<std::string, std::int64_t> totals_;  ///< the cache, by node
-  Time refreshed_at_ = long_ago;     ///< the cache includes all adds acknowledged by then
-  std::size_t pending_records_ = 0;  ///< that the refresh in progress has yet to read
-  std::vector<Message> readers_;     ///< reads that wait for the refresh
+  Time refreshed_at_ = long_ago;  ///< the cache includes all adds acknowledged by then
+  bool is_refreshing_ = false;
+  std::vector<Message> readers_;  ///< reads that wait for the refresh
   TimerId read_timer_ = {};
 };
 

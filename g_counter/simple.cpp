@@ -2,7 +2,7 @@
 // cannot overwrite each other. A read from seq-kv may be stale, so the nodes also tell each other
 // the greatest sum that they have seen, and answer reads with that.
 //
-// A sum that only crashed nodes have seen stays unknown until the next add.
+// That sum is only a cache. The nodes keep reading seq-kv, so a restart loses nothing.
 
 #include <algorithm>
 
@@ -10,19 +10,20 @@
 
 using namespace glomers;
 
-/// `known` is the greatest sum that this node has seen. Gives up at the deadline.
-void add(Node& node, std::int64_t& known, const Message& request, Time deadline) {
-  if (node.now() > deadline) return;  // the client would not get the reply
-  const std::int64_t delta = read_uint53(request.body.at("delta"), "delta");
-  const std::int64_t sum = read_uint53(known + delta, "delta");  // refuses too large a sum
-
-  const auto try_again = [&, request, deadline](const Result<std::int64_t>& stored) {
+/// Reads the stored sum. `known` is the greatest sum that this node has seen.
+void fetch(Node& node, std::int64_t& known, const std::function<void()>& done) {
+  seq_kv(node).read_or<std::int64_t>("sum", 0, [&known, done](const auto& stored) {
     known = std::max(known, stored.get());
-    add(node, known, request, deadline);
-  };
-  const auto on_cas = [&, request, sum, try_again](const RpcResult& result) {
+    done();
+  });
+}
+
+void add(Node& node, std::int64_t& known, const Message& request) {
+  if (node.has_expired(request)) return;
+  const std::int64_t sum = known + read_field<std::uint32_t>(request.body, "delta");
+  const auto on_cas = [&, request, sum](const RpcResult& result) {
     if (result.failed_with(ErrorCode::precondition_failed))
-      return seq_kv(node).read_or<std::int64_t>("sum", 0, try_again);
+      return fetch(node, known, [&, request] { add(node, known, request); });
     result.get();  // throws after a timeout: the add may have counted, so it must not be repeated
     known = std::max(known, sum);
     node.reply(request, {{"type", "add_ok"}});
@@ -35,20 +36,23 @@ int main(int argc, char** argv) {
   Node node;
   std::int64_t known = 0;
 
-  node.on("add", [&](const Message& request) {
-    add(node, known, request, node.now() + default_reply_limit);
-  });
+  node.on("add", [&](const Message& request) { add(node, known, request); });
   node.on("read", [&](const Message& request) {
-    node.reply(request, {{"type", "read_ok"}, {"value", known}});
+    const auto reply = [&, request] {
+      node.reply(request, {{"type", "read_ok"}, {"value", known}});
+    };
+    if (known == 0) return fetch(node, known, reply);  // the node may have just restarted
+    reply();
   });
-  node.on_init([&] {
-    node.every(1s, [&] {
-      for (const std::string& peer : node.peers())
-        node.send(peer, {{"type", "gossip"}, {"sum", known}});
-    });
-  });
-  node.on("gossip", [&](const Message& message) {
-    known = std::max(known, read_uint53(message.body.at("sum"), "sum"));
+
+  const auto gossip = [&] {
+    for (const std::string& peer : node.peers())
+      node.send(peer, {{"type", "gossip"}, {"sum", known}});
+    fetch(node, known, [] {});
+  };
+  node.on_init([&] { node.every(1s, gossip); });
+  node.on_peer("gossip", [&](const Message& message) {
+    known = std::max(known, read_field<std::int64_t>(message.body, "sum"));
   });
   return node.run();
 }

@@ -1,19 +1,15 @@
-#include "kafka_log/broker.hpp"
+#include "kafka_log/kafka_log.hpp"
 
 using namespace glomers;
 
 int main(int argc, char** argv) {
-  std::string acks = "stored";
-  parse_options(
-      argc, argv, "Maintains one append-only log per key.",
-      {{"--acks", &acks,
-        "When to acknowledge a send: once it is in lin-kv (stored), or immediately (local).\n"
-        "      With local, polls return no new messages while any node is unreachable"}});
-  const bool is_local = acks == "local";
-  require_option(is_local || acks == "stored", "--acks must be stored or local");
+  double linger_ms = to_ms(SharedLog::Options().linger);
+  parse_options(argc, argv, "Maintains one append-only log per key.",
+                {{"--linger-ms", &linger_ms,
+                  "Pause in ms between two writes to lin-kv. Larger values send fewer messages"}});
+  require_option(linger_ms >= 0 && linger_ms <= 500, "--linger-ms must be from 0 to 500");
 
   Node node;
-  kafka::serve(node,
-               is_local ? kafka::make_leaderless_broker(node) : kafka::make_durable_broker(node));
+  KafkaLog log(node, from_ms(linger_ms));
   return node.run();
 }

@@ -8,16 +8,11 @@ using namespace glomers;
 
 using Offsets = std::map<std::string, std::size_t>;  ///< by key
 
-Offsets read_offsets(const Message& request) {
-  Offsets offsets;
-  read_value(request.body.at("offsets"), "offsets", offsets);
-  return offsets;
-}
-
 /// Reads a value (null at first), lets `change` modify it, writes it back, and replies with what
-/// `change` returned. Starts again if another write came in between.
+/// `change` returned. Starts again if another write came in between, until the client has left.
 void update(Node& node, const Message& request, const std::string& key,
             const std::function<Json(Json&)>& change) {
+  if (node.has_expired(request)) return;
   lin_kv(node).read_or<Json>(key, nullptr, [=, &node](const Result<Json>& current) {
     Json next = current.get();
     const Json reply = change(next);
@@ -37,14 +32,15 @@ int main(int argc, char** argv) {
   Node node;
 
   node.on("send", [&](const Message& request) {
-    const std::string key = request.body.at("key");
-    update(node, request, "log/" + key, [msg = request.body.at("msg")](Json& log) {
+    const auto key = read_field<std::string>(request.body, "key");
+    const Json msg = read_field(request.body, "msg");
+    update(node, request, "log/" + key, [msg](Json& log) {
       log.push_back(msg);
       return Json{{"type", "send_ok"}, {"offset", log.size() - 1}};
     });
   });
   node.on("poll", [&](const Message& request) {
-    const Offsets offsets = read_offsets(request);
+    const auto offsets = read_field<Offsets>(request.body, "offsets");
     Replies<Json> replies;
     for (const auto& [key, offset] : offsets)
       lin_kv(node).read_or<Json>("log/" + key, nullptr, replies.expect(key));
@@ -57,14 +53,15 @@ int main(int argc, char** argv) {
     });
   });
   node.on("commit_offsets", [&](const Message& request) {
-    update(node, request, "committed", [offsets = read_offsets(request)](Json& committed) {
+    const auto offsets = read_field<Offsets>(request.body, "offsets");
+    update(node, request, "committed", [offsets](Json& committed) {
       for (const auto& [key, offset] : offsets)
         if (!committed.contains(key) || committed[key] < offset) committed[key] = offset;
       return Json{{"type", "commit_offsets_ok"}};
     });
   });
   node.on("list_committed_offsets", [&](const Message& request) {
-    const std::vector<std::string> keys = request.body.at("keys");
+    const auto keys = read_field<std::vector<std::string>>(request.body, "keys");
     lin_kv(node).read_or<Json>("committed", nullptr, [=, &node](const Result<Json>& committed) {
       Json offsets = Json::object();
       for (const std::string& key : keys)

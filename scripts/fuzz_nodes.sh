@@ -25,11 +25,10 @@ fuzz 200 broadcast survivors ,crash-stop --quiescent
 fuzz 200 broadcast durable $all --quiescent -- --durable
 fuzz 200 g-counter durable $all --quiescent
 fuzz 200 kafka durable $all --quiescent
-fuzz 100 kafka none '' --quiescent -- --acks local
 fuzz 200 txn-rw-register survivors ,crash-stop --quiescent --consistency-models causal
 fuzz 200 txn-rw-register durable $all --quiescent --consistency-models strict-serializable -- --durable
 fuzz 100 broadcast none '' --quiescent --bin build/broadcast/simple_broadcast
-fuzz 100 g-counter survivors ,services,crash-stop --bin build/g_counter/simple_g_counter
+fuzz 100 g-counter durable $all --bin build/g_counter/simple_g_counter
 fuzz 100 kafka durable ,kill,crash-stop --quiescent --bin build/kafka_log/simple_kafka_log
 fuzz 100 txn-rw-register none '' --quiescent --consistency-models read-committed \
   --bin build/txn_rw_register/simple_txn_rw_register

@@ -4,7 +4,7 @@
 
 #include "broadcast/broadcast.hpp"
 #include "g_counter/g_counter.hpp"
-#include "kafka_log/broker.hpp"
+#include "kafka_log/kafka_log.hpp"
 #include "txn_rw_register/txn_rw_register.hpp"
 #include "unique_ids/unique_ids.hpp"
 
@@ -30,10 +30,7 @@ Install solution(const std::string& challenge, const std::vector<std::string>& a
     if (command == "broadcast --within-ms " + std::to_string(budget_ms))
       return install<Broadcast>(false, from_ms(budget_ms));
   if (command == "g_counter") return install<GCounter>();
-  if (command == "kafka_log")
-    return [](Node& node) { kafka::serve(node, kafka::make_durable_broker(node)); };
-  if (command == "kafka_log --acks local")
-    return [](Node& node) { kafka::serve(node, kafka::make_leaderless_broker(node)); };
+  if (command == "kafka_log") return install<KafkaLog>(SharedLog::Options().linger);
   if (command == "txn_rw_register") return install<Transactions>(false);
   if (command == "txn_rw_register --durable") return install<Transactions>(true);
   throw std::invalid_argument("tests/solutions.cpp does not list '" + command + "'");

@@ -59,13 +59,17 @@ bool TestCluster::run_next_event(Time deadline) {
 // The network.
 
 void TestCluster::set_latency(Time latency) {
-  latency_ = [latency](const Message&) { return latency; };
+  set_latency([latency](const Message&) { return latency; });
+}
+
+void TestCluster::set_latency(std::function<Time(const Message&)> latency) {
+  latency_ = std::move(latency);
   fault_probability_ = 0;
 }
 
 void TestCluster::disturb_links(Time mean_latency, double probability) {
   latency_ = [this, mean_latency](const Message&) {
-    return from_ms(to_ms(mean_latency) * random_.exponential());
+    return from_ms(to_ms(mean_latency) * exponential(random_));
   };
   fault_probability_ = probability;
 }
@@ -80,6 +84,10 @@ void TestCluster::cut_one_way(const std::string& src, const std::string& dest) {
     if (!hosts_.contains(end) && !services_.contains(end))
       throw std::invalid_argument("cut: there is no '" + end + "'");
   cut_links_.emplace(src, dest);
+}
+
+void TestCluster::isolate(const std::string& id) {
+  for (const std::string& other : ids_) cut(id, other);
 }
 
 void TestCluster::send(Message message) {
@@ -126,7 +134,9 @@ void TestCluster::finish_step(Host& host) {
 
 void TestCluster::start(const std::string& id, Time clock_error) {
   Host& host = hosts_[id];
-  host.node = std::make_unique<Node>(Node::Options{random_.next(), start_of_2026 + clock_error});
+  const auto log = [this](const std::string& line) { log_ += line + '\n'; };
+  host.node =
+      std::make_unique<Node>(Node::Options{random_.next(), start_of_2026 + clock_error, log});
   install_(*host.node);
   ask(id, {{"type", "init"}, {"node_id", id}, {"node_ids", ids_}});
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "glomers/testing.hpp"
+#include "tests/exponential.hpp"
 #include "tests/solutions.hpp"
 
 namespace glomers {
@@ -38,6 +39,8 @@ class TestCluster {
 
   /// Messages that are sent from now on take this time.
   void set_latency(Time latency);
+  /// The function is called once for each message.
+  void set_latency(std::function<Time(const Message&)> latency);
 
   /// They take a random time, and are lost or (between nodes) arrive twice, each with this
   /// probability.
@@ -47,6 +50,7 @@ class TestCluster {
   /// under way get lost, too.
   void cut(const std::string& a, const std::string& b);
   void cut_one_way(const std::string& src, const std::string& dest);
+  void isolate(const std::string& id);  ///< from all other nodes
   void heal() { cut_links_.clear(); }
 
   void kill(const std::string& id);
@@ -62,6 +66,9 @@ class TestCluster {
 
   /// The number of messages sent so far between nodes, and between nodes and services.
   std::uint64_t message_count() const { return message_count_; }
+
+  /// What all nodes have logged.
+  const std::string& log() const { return log_; }
 
   const std::vector<std::string>& ids() const { return ids_; }
   Time now() const { return now_; }
@@ -87,6 +94,7 @@ class TestCluster {
   std::vector<std::string> ids_;
   std::map<std::string, Host> hosts_;
   std::map<std::string, TestNode::Service> services_;
+  std::string log_;
 
   std::function<Time(const Message&)> latency_;
   double fault_probability_ = 0;

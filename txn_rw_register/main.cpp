@@ -5,7 +5,7 @@ using namespace glomers;
 int main(int argc, char** argv) {
   bool is_durable = false;
   parse_options(
-      argc, argv, "Runs abort-free transactions over read-write registers.",
+      argc, argv, "Runs transactions over read-write registers.",
       {{"--durable", &is_durable,
         "Order and store transactions in lin-kv, which makes them strictly serializable"}});
 

@@ -8,7 +8,8 @@
 
 using namespace glomers;
 
-using Writes = std::map<std::string, Json>;  ///< values, by their keys as JSON text
+using Operation = std::tuple<Json, Json, Json>;  ///< "r" or "w", a key and a value
+using Writes = std::map<std::string, Json>;      ///< values, by their keys as JSON text
 
 /// A Lamport timestamp. The node's id breaks ties, so all nodes order writes alike.
 using Timestamp = std::pair<std::int64_t, std::string>;
@@ -32,14 +33,14 @@ int main(int argc, char** argv) {
   };
 
   node.on("txn", [&](const Message& request) {
-    std::vector<Json> txn = request.body.at("txn");
+    auto txn = read_field<std::vector<Operation>>(request.body, "txn");
     Writes writes;
-    for (Json& operation : txn) {
-      const std::string key = to_text(operation.at(1));
-      if (operation.at(0) == "w")
-        writes[key] = operation.at(2);
-      else if (operation.at(0) == "r")
-        operation.at(2) = writes.contains(key) ? writes[key] : registers[key].value;
+    for (auto& [kind, json_key, value] : txn) {
+      const std::string key = to_text(json_key);
+      if (kind == "w")
+        writes[key] = value;
+      else if (kind == "r")
+        value = writes.contains(key) ? writes[key] : registers[key].value;
       else
         throw_malformed("txn", "may contain only reads and writes");
     }
@@ -52,8 +53,9 @@ int main(int argc, char** argv) {
     for (const std::string& peer : node.peers())
       node.rpc(peer, body, ignore_reply, {.attempts = RetryPolicy::unlimited});
   });
-  node.on("replicate", [&](const Message& request) {
-    apply(request.body.at("writes"), {read_uint53(request.body.at("time"), "time"), request.src});
+  node.on_peer("replicate", [&](const Message& request) {
+    const Timestamp timestamp = {read_field<std::int64_t>(request.body, "time"), request.src};
+    apply(read_field<Writes>(request.body, "writes"), timestamp);
     node.reply(request, {{"type", "replicate_ok"}});
   });
   return node.run();

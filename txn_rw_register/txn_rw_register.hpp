@@ -1,6 +1,6 @@
 #pragma once
 
-// Challenge 6: transactions over registers that are always available and never abort.
+// Challenge 6: transactions over registers that are always available and never conflict.
 
 #include <algorithm>
 
@@ -29,6 +29,7 @@ class Registers {
 
  protected:
   Json run(Json txn) {
+    check_read_size(txn);
     for (Json& operation : txn) {
       if (operation[0] == "w")
         write(operation[1], operation[2]);
@@ -39,6 +40,25 @@ class Registers {
   }
 
  private:
+  /// A small transaction can read a large value many times.
+  static constexpr std::size_t max_read_bytes = 4 * max_value_bytes;
+
+  /// Aborts such a transaction before it changes anything, and without building its result.
+  void check_read_size(const Json& txn) const {
+    std::map<std::string, const Json*> written;
+    std::size_t bytes = 0;
+    for (const Json& operation : txn) {
+      const Json*& value = written[to_text(operation[1])];
+      if (operation[0] == "w")
+        value = &operation[2];
+      else
+        bytes += to_text(value ? *value : read(operation[1])).size();
+      if (bytes > max_read_bytes)
+        throw RpcError(ErrorCode::abort, "the reads exceed the limit of " +
+                                             std::to_string(max_read_bytes) + " bytes");
+    }
+  }
+
   virtual Json read(const Json& key) const = 0;  ///< null if the key was never written
   virtual void write(const Json& key, const Json& value) = 0;
 };
@@ -50,13 +70,12 @@ class CausalRegisters : public Registers {
  public:
   explicit CausalRegisters(Node& node)
       : node_(node),
-        broadcast_(node,
-                   {.deliver = [this](const CausalBroadcast::Entry& entry) { apply(entry); },
-                    .check_entry = [](const Json& entry) { read_uint53(entry.at(2), "time"); },
-                    .latency_budget = latency_budget}) {}
+        broadcast_(node, {.deliver = [this](const CausalBroadcast::Entry& entry) { apply(entry); },
+                          .check_entry = check_entry,
+                          .latency_budget = latency_budget}) {}
 
   void submit(const Json& txn, SharedLog::Done done) override {
-    clock_us_ = std::max(clock_us_ + 1, to_us(node_.wall_clock()));
+    clock_us_ = std::max<std::int64_t>(clock_us_ + 1, node_.wall_clock() / 1us);
     done(run(txn));
   }
 
@@ -77,10 +96,15 @@ class CausalRegisters : public Registers {
 
   Json read(const Json& key) const override {
     const auto found = registers_.find(to_text(key));
-    return found == registers_.end() ? Json() : found->second.value().value;
+    return found == registers_.end() ? Json() : found->second.value;
   }
 
   // An entry is one write: [key, value, time].
+
+  static void check_entry(const Json& entry) {
+    if (!entry.is_array() || entry.size() != 3) throw_type_error("entry", "a write", entry);
+    read_uint53(entry[2], "time");
+  }
 
   void write(const Json& key, const Json& value) override {
     broadcast_.append(Json::array({key, value, clock_us_}));
@@ -89,12 +113,14 @@ class CausalRegisters : public Registers {
   void apply(const CausalBroadcast::Entry& entry) {
     const auto time_us = entry.value[2].get<std::int64_t>();
     clock_us_ = std::max(clock_us_, time_us);
-    const Write write = {time_us, entry.id, entry.value[1]};
-    registers_[to_text(entry.value[0])].merge(write, entry.id, broadcast_);
+    Write write = {time_us, entry.id, entry.value[1]};
+    Write& newest = registers_[to_text(entry.value[0])];
+    if (newest < write) std::swap(newest, write);
+    broadcast_.erase(write.entry);  // the older of the two
   }
 
   Node& node_;
-  std::map<std::string, MaxRegister<Write>> registers_;  ///< by key, as JSON text
+  std::map<std::string, Write> registers_;  ///< by key, as JSON text
   /// A hybrid logical clock (Kulkarni et al., 2014): the time since 1970, or the greatest timestamp
   /// that the node has seen. With a plain Lamport clock, the writes of a restarted node would lose
   /// to older ones.
@@ -133,7 +159,8 @@ class Transactions {
       registers_ = std::make_unique<CausalRegisters>(node);
 
     node.on("txn", [this, &node](const Message& request) {
-      const Json& txn = request.body.at("txn");
+      const Json txn = read_field(request.body, "txn");
+      check_size(txn, "field 'txn'");
       check_txn(txn);
       registers_->submit(txn, [&node, request](const Json& result) {
         node.reply(request, {{"type", "txn_ok"}, {"txn", result}});

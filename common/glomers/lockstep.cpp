@@ -4,9 +4,6 @@
 #include <charconv>
 #include <cstdio>
 #include <cstdlib>
-#include <stdexcept>
-
-#include "glomers/node.hpp"
 
 namespace glomers::lockstep {
 namespace {
@@ -37,11 +34,7 @@ void take_step(Node& node, std::string_view line) {
   const Time now(take_number<Time::rep>(line));
   if (line.empty()) return node.advance(now);
   const Time received(take_number<Time::rep>(line));
-  try {
-    node.deliver(parse_message(line), now, received);
-  } catch (const std::invalid_argument& error) {
-    node.log("ignored input: " + std::string(error.what()));
-  }
+  node.deliver_line(line, now, received);
 }
 
 }  // namespace
@@ -50,7 +43,7 @@ bool is_enabled() {
   return std::getenv(variable) != nullptr;
 }
 
-Start read_start() {
+Node::Options read_options() {
   static const std::string first_line(read_line());
   std::string_view text = first_line;
   const auto seed = take_number<std::uint64_t>(text);

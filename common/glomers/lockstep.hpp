@@ -19,16 +19,11 @@
 //               ^^done DUE            when its next timer is due; empty if it has none
 //           or  ^^broken INVARIANT    after an InvariantError; the node then exits
 
-#include <cstdint>
 #include <string_view>
 
-#include "glomers/time.hpp"
+#include "glomers/node.hpp"
 
-namespace glomers {
-
-class Node;
-
-namespace lockstep {
+namespace glomers::lockstep {
 
 inline constexpr const char* variable = "GLOMERS_LOCKSTEP_V1";
 
@@ -42,17 +37,10 @@ inline constexpr std::string_view broken = "broken ";
 /// Whether a simulator has started this process.
 bool is_enabled();
 
-/// The simulator's first line.
-struct Start {
-  std::uint64_t seed;
-  Time wall_clock_offset;
-};
-
-/// Reads that line. Later calls return the same values, as a program may create several nodes.
-Start read_start();
+/// Reads the simulator's first line. Later calls return the same, for programs with several nodes.
+Node::Options read_options();
 
 /// Takes steps until the input ends. Returns the exit status, as Node::run() does.
 int run(Node& node);
 
-}  // namespace lockstep
-}  // namespace glomers
+}  // namespace glomers::lockstep

@@ -8,32 +8,6 @@ namespace {
 /// nlohmann::json parses values of any depth, but copies and prints them recursively.
 constexpr int max_depth = 500;
 
-struct ErrorKind {
-  ErrorCode code;
-  const char* name;
-  bool definite;
-};
-
-constexpr ErrorKind error_kinds[] = {
-    {ErrorCode::timeout, "timeout", false},
-    {ErrorCode::node_not_found, "node-not-found", true},
-    {ErrorCode::not_supported, "not-supported", true},
-    {ErrorCode::temporarily_unavailable, "temporarily-unavailable", true},
-    {ErrorCode::malformed_request, "malformed-request", true},
-    {ErrorCode::crash, "crash", false},
-    {ErrorCode::abort, "abort", true},
-    {ErrorCode::key_does_not_exist, "key-does-not-exist", true},
-    {ErrorCode::key_already_exists, "key-already-exists", true},
-    {ErrorCode::precondition_failed, "precondition-failed", true},
-    {ErrorCode::txn_conflict, "txn-conflict", true}};
-
-/// Null for the codes of applications.
-const ErrorKind* kind_of(ErrorCode code) {
-  for (const ErrorKind& kind : error_kinds)
-    if (kind.code == code) return &kind;
-  return nullptr;
-}
-
 }  // namespace
 
 std::string Message::type() const {
@@ -84,14 +58,12 @@ Json RpcError::to_body() const {
   return {{"type", "error"}, {"code", static_cast<int>(code)}, {"text", what()}};
 }
 
-std::string to_string(ErrorCode code) {
-  const ErrorKind* const kind = kind_of(code);
-  return kind ? kind->name : "error " + std::to_string(static_cast<int>(code));
-}
-
 bool RpcError::definite() const {
-  const ErrorKind* const kind = kind_of(code);
-  return kind && kind->definite;
+  using enum ErrorCode;
+  constexpr ErrorCode codes[] = {
+      node_not_found,     not_supported,      temporarily_unavailable, malformed_request, abort,
+      key_does_not_exist, key_already_exists, precondition_failed,     txn_conflict};
+  return std::ranges::count(codes, code) > 0;
 }
 
 RpcResult result_of_reply(const Json& body) {

@@ -32,7 +32,11 @@ struct RetryPolicy {
   static constexpr int unlimited = std::numeric_limits<int>::max();
 
   int attempts = 1;
-  Time timeout = 1s;  ///< may be `never`
+  Time timeout = 1s;      ///< of the first attempt; may be `never`
+  Time max_timeout = 2s;  ///< the timeout doubles with each attempt until it reaches this
+  /// If a retry fails, an earlier attempt may still have taken effect. So its error is reported as
+  /// crash, unless the request changes nothing.
+  bool is_read_only = false;
 };
 
 /// A Maelstrom node: calls the application's handlers, and keeps its timers and open requests.
@@ -49,9 +53,8 @@ struct RetryPolicy {
 /// takes out the messages to send. A unit test can take its place.
 ///
 /// A handler may throw, and so may a callback that it passes to rpc(). The node then logs the
-/// exception and replies to the request with an error: with RpcError as it is, with
-/// malformed-request if nlohmann::json throws in the handler itself, and with crash otherwise. Only
-/// InvariantError (ensure.hpp) terminates the node.
+/// exception and replies to the request with an error: with RpcError as it is, and with crash
+/// otherwise. Only InvariantError (ensure.hpp) terminates the node.
 ///
 /// A callback may run after the handler has returned, so it must capture the request by value.
 class Node {
@@ -74,8 +77,14 @@ class Node {
   /// The same for a message whose body is a struct (body.hpp): node.on<Add>(handler).
   template <class Body>
   void on(std::function<void(const Message&, const Body&)> handler) {
-    on(Body::type,
-       [handler](const Message& message) { handler(message, from_body<Body>(message.body)); });
+    on(Body::type, [handler](const Message& m) { handler(m, from_body<Body>(m.body)); });
+  }
+
+  /// Like on(), for a message that only other nodes may send. Clients get not-supported.
+  void on_peer(const std::string& type, Handler handler);
+  template <class Body>
+  void on_peer(std::function<void(const Message&, const Body&)> handler) {
+    on_peer(Body::type, [handler](const Message& m) { handler(m, from_body<Body>(m.body)); });
   }
 
   /// Calls back when the node knows its id, before it replies to init.
@@ -85,14 +94,12 @@ class Node {
   /// init, or after a few seconds.
   void on_ready(std::function<void()> callback);
 
-  /// Delays the requests of clients until resume_requests(), for a node that has to recover its
-  /// state first. Each call needs a resume_requests() of its own.
-  void pause_requests() { ++pauses_; }
-  void resume_requests();
-
   /// Replies to a request. Clients get only the first reply, and none if their request is older
   /// than the reply limit. The log shows the replies that were dropped.
   void reply(const Message& request, Json body);
+
+  /// Whether a client's request can no longer get a reply, so that retrying for it is pointless.
+  bool has_expired(const Message& request) const;
 
   /// Sets the reply limit, for clients that do not give up after 5 s. May be `never`.
   void set_reply_limit(Time limit) { reply_limit_ = limit; }
@@ -120,14 +127,16 @@ class Node {
   const std::vector<std::string>& ids() const { return ids_; }  ///< of all nodes of the cluster
   std::vector<std::string> peers() const;                       ///< ids() without this node
   std::size_t index() const { return index_; }                  ///< this node's position in ids()
-  bool is_node(const std::string& id) const;                    ///< as opposed to a client
 
   Time now() const { return now_; }
   Time wall_clock() const { return now_ + options_.wall_clock_offset; }  ///< since 1970
   Random& random() { return random_; }
 
-  /// Calls f as if it were the handler of this message, or a timer if it is null.
-  void run_as_handler(const Message* request, const std::function<void()>& f);
+  /// Code that defers a callback stores the current request with it, and later calls it with
+  /// run_as_handler(), so that an exception becomes the reply to that request. Null in a timer.
+  using Request = std::shared_ptr<const Message>;
+  Request current_request() const { return current_request_; }
+  void run_as_handler(const Request& request, const std::function<void()>& f);
 
   // For the host.
 
@@ -146,8 +155,10 @@ class Node {
 
   /// Handles a message. `received` is the earliest time at which it may have arrived, which is
   /// before `now` if the process was stopped.
-  void deliver(const Message& message, Time now, Time received);
-  void deliver(const Message& message, Time now) { deliver(message, now, now); }
+  void deliver(Message message, Time now, Time received);
+  void deliver(Message message, Time now) { deliver(std::move(message), now, now); }
+  /// The same for a line of input. Logs and ignores one that is not a message.
+  void deliver_line(std::string_view line, Time now, Time received);
 
   /// Runs the timers that are due. Must be called when next_due() is reached.
   void advance(Time now);
@@ -163,8 +174,8 @@ class Node {
     Json body;
     RpcCallback callback;
     RetryPolicy policy;
-    int attempts = 0;                     ///< so far
-    std::optional<Message> request = {};  ///< the one in whose handler rpc() was called
+    int attempts = 0;      ///< so far
+    Request request = {};  ///< the one in whose handler rpc() was called
     TimerId timeout = {};
   };
 
@@ -174,11 +185,12 @@ class Node {
   };
 
   bool initialized() const { return !id_.empty(); }
+  bool is_node(const std::string& id) const;  ///< as opposed to a client
   void set_time(Time now);
   void handle(const Message& message);
   void handle_init(const Message& message);
   void become_ready();
-  void fail(const Message* request, std::string_view prefix, const RpcError& error);
+  void fail(const Request& request, std::string_view prefix, const RpcError& error);
   void log_dropped(const std::string& client, const Json& reply) const;
   void attempt(std::int64_t msg_id);
   void handle_reply(const Message& reply);
@@ -195,15 +207,13 @@ class Node {
   std::map<std::string, Handler> handlers_;
   std::vector<std::function<void()>> on_init_;
   std::vector<std::function<void()>> on_ready_;
-  const Message* current_request_ = nullptr;
+  Request current_request_;
   Timers timers_;
   std::map<std::int64_t, Call> calls_;  ///< by msg_id
   std::int64_t last_msg_id_ = 0;
   Time reply_limit_ = default_reply_limit;
   /// Requests of clients without a reply, by client and msg_id, with the time of their arrival.
   std::map<std::pair<std::string, Json>, Time> unanswered_;
-  int pauses_ = 0;  ///< pause_requests() without a resume_requests()
-  std::vector<Message> paused_requests_;
   std::vector<Output> output_;
 };
 

@@ -7,25 +7,12 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <stdexcept>
 
 #include "glomers/lockstep.hpp"
 #include "glomers/node.hpp"
 
 namespace glomers {
 namespace {
-
-void log_to_stderr(const std::string& line) {
-  std::fprintf(stderr, "%s\n", line.c_str());
-}
-
-void handle_line(Node& node, std::string_view line, Time now, Time received) {
-  try {
-    node.deliver(parse_message(line), now, received);
-  } catch (const std::invalid_argument& error) {
-    node.log("ignored input: " + std::string(error.what()));
-  }
-}
 
 /// The process checks its input at least this often, so it knows how old a message can be.
 constexpr Time max_sleep = 500ms;
@@ -36,22 +23,18 @@ Time now() {
   return std::chrono::steady_clock::now() - started_at;
 }
 
-Node::Options process_options() {
-  if (lockstep::is_enabled()) {
-    const lockstep::Start start = lockstep::read_start();
-    return {start.seed, start.wall_clock_offset, log_to_stderr};
-  }
+Node::Options real_time_options() {
   // Not std::random_device: it may ask the processor, which no tracer can make repeatable.
   std::uint64_t seed = 0;
   ensure(getentropy(&seed, sizeof seed) == 0, "the system provides random numbers");
-  return {seed, std::chrono::system_clock::now().time_since_epoch() - now(), log_to_stderr};
+  return {seed, std::chrono::system_clock::now().time_since_epoch() - now()};
 }
 
 /// Handles the complete lines, and leaves the rest in `input`.
 void handle_lines(Node& node, std::string& input, Time received) {
   std::size_t start = 0;
   for (std::size_t end; (end = input.find('\n', start)) != std::string::npos; start = end + 1)
-    handle_line(node, std::string_view(input).substr(start, end - start), now(), received);
+    node.deliver_line(std::string_view(input).substr(start, end - start), now(), received);
   input.erase(0, start);
 }
 
@@ -134,7 +117,9 @@ void run_in_real_time(Node& node) {
 
 }  // namespace
 
-Node::Node() : Node(process_options()) {}
+Node::Node() : Node(lockstep::is_enabled() ? lockstep::read_options() : real_time_options()) {
+  options_.log_sink = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
+}
 
 int Node::run() {
   if (lockstep::is_enabled()) return lockstep::run(*this);

@@ -3,6 +3,7 @@
 namespace glomers {
 
 void Kv::send_read(const Json& key, Node::RpcCallback callback, RetryPolicy policy) {
+  policy.is_read_only = true;
   node_.rpc(service_, {{"type", "read"}, {"key", key}}, std::move(callback), policy);
 }
 

@@ -29,8 +29,7 @@ class Kv {
     const auto on_reply = [callback](const RpcResult& reply) {
       Result<T> result{std::nullopt, reply.error};
       try {
-        if (reply.ok())
-          read_value(reply.value->value("value", Json()), "value", result.value.emplace());
+        if (reply.ok()) result.value.emplace(read_field<T>(*reply.value, "value"));
       } catch (const RpcError& error) {
         result = {std::nullopt, error};
       }
@@ -56,7 +55,8 @@ class Kv {
              RetryPolicy policy = {});
 
   /// Compare-and-set: writes `to` if the key's value is `from`, and otherwise fails with
-  /// precondition-failed. After a retry, that may mean that the first attempt has succeeded.
+  /// precondition-failed. A retry fails with crash instead, because the first attempt may have
+  /// succeeded.
   void cas(const Json& key, const Json& from, const Json& to, IfMissing if_missing,
            Node::RpcCallback callback, RetryPolicy policy = {});
 

@@ -20,15 +20,14 @@ Json run(Json txn, Json& registers) {
   return txn;
 }
 
-void attempt(Node& node, const Message& request, Time deadline) {
-  if (node.now() > deadline) return;  // the client would not get the reply
+void attempt(Node& node, const Message& request) {
+  if (node.has_expired(request)) return;
   const auto on_read = [=, &node](const Result<Json>& current) {
     Json next = current.get();
     const Json reply = {{"type", "txn_ok"}, {"txn", run(request.body.at("txn"), next)}};
     if (next == current.get()) return node.reply(request, reply);
     const auto on_written = [=, &node](const RpcResult& result) {
-      if (result.failed_with(ErrorCode::precondition_failed))
-        return attempt(node, request, deadline);
+      if (result.failed_with(ErrorCode::precondition_failed)) return attempt(node, request);
       result.get();  // throws after a timeout: the write may have happened, so do not repeat it
       node.reply(request, reply);
     };
@@ -43,8 +42,6 @@ void attempt(Node& node, const Message& request, Time deadline) {
 int main(int argc, char** argv) {
   parse_options(argc, argv, "Runs transactions with compare-and-set of one value in lin-kv.");
   Node node;
-  node.on("txn", [&node](const Message& request) {
-    attempt(node, request, node.now() + default_reply_limit);
-  });
+  node.on("txn", [&node](const Message& request) { attempt(node, request); });
   return node.run();
 }

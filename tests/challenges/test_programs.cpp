@@ -1,5 +1,6 @@
 // What the solutions' main() functions do. The other tests link their handlers.
 
+#include "glomers/lockstep.hpp"
 #include "tests/catch.hpp"
 #include "tests/common/process.hpp"
 #include "tests/errors.hpp"
@@ -22,6 +23,44 @@ struct SingleNode : Process {
     write(to_line({"c1", "n0", body}) + '\n');
     return parse_message(read_line()).body;
   }
+};
+
+/// A simple solution that runs in lockstep, as n0 of two nodes.
+struct SimpleNode : Process {
+  explicit SimpleNode(const std::string& challenge)
+      : Process({"/usr/bin/env", lockstep::variable + std::string("=1"),
+                 BUILD "/" + challenge + "/simple_" + challenge}) {
+    write("1 0\n");
+    REQUIRE(read_line() == "\x1eready ");
+    deliver("c0", {{"type", "init"}, {"node_id", "n0"}, {"node_ids", {"n0", "n1"}}});
+  }
+
+  // These return the body of the last message that the node sends in the step, or null.
+
+  Json deliver(const std::string& src, Json body) {
+    body["msg_id"] = 1;
+    return step(' ' + std::to_string(now.count()) + ' ' + to_line({src, "n0", body}));
+  }
+
+  Json answer(const Json& request, Json body) {
+    body["in_reply_to"] = request.at("msg_id");
+    return deliver("service", body);
+  }
+
+  Json advance(Time span) {
+    now += span;
+    return step("");
+  }
+
+  Json step(const std::string& rest) {
+    write(std::to_string(now.count()) + rest + '\n');
+    Json last;
+    for (std::string line; (line = read_line()).at(0) != lockstep::mark;)
+      last = parse_message(line).body;
+    return last;
+  }
+
+  Time now{0};
 };
 
 }  // namespace
@@ -55,9 +94,9 @@ TEST_CASE("the stray words of Fly.io's command for 6c are logged, but a misspelt
 }
 
 TEST_CASE("the solutions explain the options that they refuse") {
-  Process kafka({BUILD "/kafka_log/kafka_log", "--acks", "some"});
+  Process kafka({BUILD "/kafka_log/kafka_log", "--linger-ms", "-1"});
   CHECK(kafka.wait() == 254);
-  CHECK_THAT(kafka.read_errors(), ContainsSubstring("stored or local"));
+  CHECK_THAT(kafka.read_errors(), ContainsSubstring("from 0 to 500"));
 
   Process broadcast({BUILD "/broadcast/broadcast", "--within-ms", "0"});
   CHECK(broadcast.wait() == 254);
@@ -67,6 +106,8 @@ TEST_CASE("the solutions explain the options that they refuse") {
 TEST_CASE("the simple solutions refuse malformed requests") {
   const std::pair<std::string, const char*> requests[] = {
       {"broadcast", R"({"type": "broadcast"})"},
+      {"broadcast", R"({"type": "broadcast", "message": "1"})"},
+      {"broadcast", R"({"type": "broadcast", "message": 18446744073709551615})"},
       {"g_counter", R"({"type": "add", "delta": -1})"},
       {"g_counter", R"({"type": "add", "delta": 0.5})"},
       {"kafka_log", R"({"type": "send", "key": 1, "msg": 1})"},
@@ -82,9 +123,39 @@ TEST_CASE("the simple solutions refuse malformed requests") {
   }
 }
 
-TEST_CASE("the simple broadcast keeps -1 and 2^64 - 1 apart") {
-  SingleNode node("broadcast/simple_broadcast");
-  for (const Json& value : {Json(-1), Json(UINT64_MAX)})
-    node.request({{"type", "broadcast"}, {"message", value}});
-  CHECK(node.request({{"type", "read"}}).at("messages").size() == 2);
+TEST_CASE("the simple solutions refuse their internal messages from a client") {
+  for (const auto& [challenge, type] : {std::pair("broadcast", "gossip"),
+                                        {"broadcast", "ack"},
+                                        {"g_counter", "gossip"},
+                                        {"txn_rw_register", "replicate"}})
+    CHECK(error_code(SimpleNode(challenge).deliver("c1", {{"type", type}})) ==
+          ErrorCode::not_supported);
+}
+
+TEST_CASE("the simple broadcast stops resending, however late the acknowledgement is") {
+  SimpleNode sender("broadcast"), receiver("broadcast");
+  sender.deliver("c1", {{"type", "broadcast"}, {"message", 7}});
+  const Json ack = receiver.deliver("n1", sender.advance(1s));
+  CHECK(sender.advance(60s).at("type") == "gossip");
+  sender.deliver("n1", ack);
+  CHECK(sender.advance(1s).is_null());
+}
+
+TEST_CASE("the simple counter finds its sum in seq-kv, at its first read and on a timer") {
+  SimpleNode node("g_counter");
+  const Json fetch = node.deliver("c1", {{"type", "read"}});
+  CHECK(node.answer(fetch, {{"type", "read_ok"}, {"value", 5}}).at("value") == 5);
+  node.answer(node.advance(1s), {{"type", "read_ok"}, {"value", 6}});
+  CHECK(node.deliver("c1", {{"type", "read"}}).at("value") == 6);
+}
+
+TEST_CASE("the simple log retries a send only while its client waits") {
+  SimpleNode node("kafka_log");
+  Json next = node.deliver("c1", {{"type", "send"}, {"key", "k"}, {"msg", 1}});
+  while (!next.is_null() && node.now < 10s) {
+    const Json cas = node.answer(next, {{"type", "read_ok"}, {"value", {0}}});
+    node.advance(100ms);
+    next = node.answer(cas, error_body(ErrorCode::precondition_failed));
+  }
+  CHECK(node.now == default_reply_limit);
 }

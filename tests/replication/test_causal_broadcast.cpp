@@ -54,7 +54,7 @@ TEST_CASE("in an idle cluster an entry is everywhere after two hops") {
 TEST_CASE("a cluster to which nothing happens is quiescent") {
   LogCluster c(5);
   const auto messages = c.message_count();
-  CHECK(messages <= 5 * 4);  // five for each link
+  CHECK(messages <= 6 * 4);  // six for each link
   c.check_quiescent();
   CHECK(c.message_count() == messages);
 }
@@ -84,7 +84,7 @@ TEST_CASE("entries arrive once, in order and after their causes, however bad the
       if (random.chance(0.1)) c.cut_one_way(id, c.ids()[0]);
       if (random.chance(0.1)) c.heal();
       c.append(id, i);
-      c.run_for(from_ms(50 * random.exponential()));
+      c.run_for(from_ms(50 * exponential(random)));
       c.values(c.ids()[random.below(c.ids().size())]);  // checks the order
     }
     c.heal();
@@ -303,10 +303,11 @@ TEST_CASE("a restarted node receives only the entries that are not superseded") 
   TestCluster c(3, [&](Node& node) {
     const auto broadcast = std::make_shared<std::optional<CausalBroadcast>>();
     const auto deliver = [&, self = broadcast.get(),
-                          max = MaxRegister<int>()](const CausalBroadcast::Entry& entry) mutable {
-      max.merge(entry.value, entry.id, **self);
+                          newest = EntryId()](const CausalBroadcast::Entry& entry) mutable {
+      const bool is_greatest = entry.value > greatest[node.id()];
+      (*self)->erase(is_greatest ? std::exchange(newest, entry.id) : entry.id);
       ++delivered[node.id()];
-      greatest[node.id()] = max.value();
+      if (is_greatest) greatest[node.id()] = entry.value;
     };
     broadcast->emplace(node, CausalBroadcast::Options{.deliver = deliver});
     node.on("append", [broadcast](const Message& m) { (*broadcast)->append(m.body.at("value")); });
@@ -322,4 +323,38 @@ TEST_CASE("a restarted node receives only the entries that are not superseded") 
   c.run_for(10s);
   CHECK(delivered["n1"] == 1);
   CHECK(greatest["n1"] == 100);
+}
+
+TEST_CASE("a node finds a hub in a few steps, even if half of a large cluster is dead") {
+  LogCluster c(25);
+  for (std::size_t i = 0; i < 12; ++i) c.kill(c.ids()[i]);
+  c.append("n24", 1);
+  c.run_for(5s);
+  CHECK(c.holds("n12", 1));
+}
+
+TEST_CASE("an entry that has just missed a tick does not wait for the next") {
+  LogCluster c(3);
+  std::size_t sent = 0;
+  c.set_latency([&](const Message& m) { return m.src == "n1" && ++sent % 20 == 0 ? 60ms : 10ms; });
+  for (int i = 0; i < 600; ++i) {
+    for (const std::string id : {"n0", "n1"}) c.append(id, id + std::to_string(i));
+    c.run_for(50ms);
+    if (i >= 12) REQUIRE(c.has_delivered("n2", "n1" + std::to_string(i - 12)));
+  }
+}
+
+TEST_CASE("a partition leaves one line in the log for each change") {
+  LogCluster c(3);
+  c.isolate("n0");
+  for (int i = 0; i < 100; ++i) {
+    c.append("n2", i);
+    c.run_for(300ms);
+  }
+  c.heal();
+  c.run_for(10s);
+  for (const char* line : {"n2: suspects n0", "n2: the hub is now n1", "n2: n0 responds again",
+                           "n2: the hub is now n0", "n0: caught up with"})
+    CHECK_THAT(c.log(), ContainsSubstring(line));
+  CHECK(std::ranges::count(c.log(), '\n') < 15);
 }

@@ -10,14 +10,14 @@ build = pathlib.Path(sys.argv[1]).resolve()
 script = pathlib.Path(__file__).resolve().parents[2] / "scripts/compare.py"
 
 
-def compare(optimized, yardstick, faults):
+def compare(optimized, baseline, faults):
     """Runs one cell with these broadcast programs in the two roles. Returns the status and the misses."""
     with tempfile.TemporaryDirectory() as name:
         directory = pathlib.Path(name)
         (directory / "broadcast").mkdir()
         (directory / "eddy").symlink_to(build / "eddy")
         (directory / "broadcast/broadcast").symlink_to(build / "broadcast" / optimized)
-        (directory / "broadcast/simple_broadcast").symlink_to(build / "broadcast" / yardstick)
+        (directory / "broadcast/simple_broadcast").symlink_to(build / "broadcast" / baseline)
         run = subprocess.run([script, "--build", directory, "--json", directory / "rows", "--modes", "broadcast",
                               "--nodes", "2", "--latencies", "0", "--faults", faults, "--rates", "100"])
         return run.returncode, json.loads((directory / "rows").read_text())["misses"]
@@ -27,3 +27,18 @@ def compare(optimized, yardstick, faults):
 assert compare("broadcast", "simple_broadcast", "kill") == (0, [])
 assert compare("simple_broadcast", "broadcast", "none") == (1, ["messages"])
 assert compare("naive_broadcast", "naive_broadcast", "partition") == (1, ["valid"])
+
+sys.path.insert(0, str(script.parent))
+from compare import staleness_ms
+
+
+def history(*operations):
+    """One instantaneous operation per millisecond."""
+    return [{"type": kind, "process": 0, "time": 10**6 * i, "f": f, "value": value}
+            for i, (f, value) in enumerate(operations) for kind in ("invoke", "ok")]
+
+
+for value, expected_ms in (None, 2), (1, 1), (3, 0):
+    counter = history(("add", 1), ("add", 2), ("read", value or 0))
+    register = history(("txn", [["w", 7, 1]]), ("txn", [["w", 7, 3]]), ("txn", [["r", 7, value]]))
+    assert staleness_ms("g-counter", {}, counter) == staleness_ms("txn-rw-register", {}, register) == expected_ms

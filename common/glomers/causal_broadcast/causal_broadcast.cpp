@@ -4,17 +4,18 @@ namespace glomers {
 
 CausalBroadcast::CausalBroadcast(Node& node, Options options)
     : node_(node), options_(std::move(options)) {
+  ensure(options_.deliver != nullptr, "a CausalBroadcast has the option `deliver`");
   node_.on_ready([this] {
     const std::uint64_t incarnation = node_.random().below(std::uint64_t{1} << 32);
     own_log_ = static_cast<LogId>(incarnation * node_.ids().size() + node_.index());
     logs_[own_log_] = {};
     policy_.emplace(node_, logs_, own_log_, options_.latency_budget);
   });
-  node_.on(Batch::type, [this](const Message& message) { receive(message); });
+  node_.on_peer(Batch::type, [this](const Message& message) { receive(message); });
 }
 
 void CausalBroadcast::append(const Json& value) {
-  ensure(policy_.has_value(), "a broadcast appends once its node is ready: see on_ready()");
+  ensure(policy_.has_value(), "entries are appended once the node is ready: see on_ready()");
   policy_->add_unsent(nullptr);
   add({own_log_, logs_[own_log_].last + 1}, value);
 }
@@ -24,18 +25,14 @@ void CausalBroadcast::erase(const EntryId& id) {
     log->second.entries.erase(id.position);
 }
 
-void CausalBroadcast::fence(NodeIndex peer) {
-  if (peer != node_.index()) policy_->peer(node_.ids()[peer]).link.fence();
-}
-
 void CausalBroadcast::receive(const Message& message) {
   // Nothing changes until the whole message has been checked.
   SendPolicy::Peer& peer = policy_->peer(message.src);
   const auto batch = from_body<Batch>(message.body);
   const auto status = from_body<Status>(message.body);
   const Link::Entries entries = peer.link.decode(batch);
-  if (batch.holds)
-    for (const auto& pair : *batch.holds) check_position({pair[0], pair[1]});
+  if (batch.versions)
+    for (const auto& pair : *batch.versions) check_position({pair[0], pair[1]});
   for (const auto& [id, value] : entries) {
     check_position(id);
     if (options_.check_entry) options_.check_entry(value);
@@ -61,7 +58,14 @@ void CausalBroadcast::add(const EntryId& id, const Json& value) {
   ensure(id.position > log.last, "each log's entries are delivered once, and in order");
   log.last = id.position;
   log.entries.emplace_hint(log.entries.end(), id.position, value);
-  options_.deliver({id, static_cast<NodeIndex>(id.log) % node_.ids().size(), value});
+  // The entry is in the log, so an exception must neither skip others nor become a definite error.
+  node_.run_as_handler(node_.current_request(), [&] {
+    try {
+      options_.deliver({id, value});
+    } catch (const RpcError& error) {
+      throw std::runtime_error(error.what());
+    }
+  });
 }
 
 }  // namespace glomers

@@ -2,7 +2,6 @@
 
 #include <functional>
 #include <optional>
-#include <utility>
 
 #include "glomers/causal_broadcast/send_policy.hpp"
 #include "glomers/node.hpp"
@@ -22,13 +21,13 @@ class CausalBroadcast {
  public:
   struct Entry {
     EntryId id;
-    NodeIndex author;
     const Json& value;
   };
 
   struct Options {
     /// Receives each entry, including this node's own as they are appended. Entries that arrive
-    /// together are ordered only within each log. May call append(), erase() and fence().
+    /// together are ordered only within each log. May call append() and erase(). If it throws, the
+    /// entry still counts as delivered.
     std::function<void(const Entry&)> deliver;
     /// Throws if another node's entry is malformed. The whole batch is then refused.
     std::function<void(const Json&)> check_entry = nullptr;
@@ -50,13 +49,6 @@ class CausalBroadcast {
   /// before them, after them, or never.
   void erase(const EntryId& id);
 
-  /// Rejects all batches that a peer has sent so far, including those that are still in flight.
-  /// A running peer sends their entries again; a crashed one cannot.
-  void fence(NodeIndex peer);
-
-  /// Changes when the node restarts.
-  LogId own_log() const { return own_log_; }
-
  private:
   void receive(const Message& message);
   void check_position(const EntryId& id) const;
@@ -67,25 +59,6 @@ class CausalBroadcast {
   LogId own_log_ = 0;
   Logs logs_;
   std::optional<SendPolicy> policy_;  ///< empty until the node is ready
-};
-
-/// A register in which the greatest value wins. It erases the entries of all other values.
-template <class T>
-class MaxRegister {
- public:
-  void merge(T value, EntryId entry, CausalBroadcast& broadcast) {
-    if (!(value < value_)) {
-      value_ = std::move(value);
-      std::swap(entry, entry_);
-    }
-    broadcast.erase(entry);
-  }
-
-  const T& value() const { return value_; }
-
- private:
-  T value_ = {};
-  EntryId entry_;
 };
 
 }  // namespace glomers

@@ -11,25 +11,20 @@ void Link::probe() {
   must_probe_ = true;
 }
 
-void Link::fence() {
-  start_over();
-  ++id_;
-}
-
 Batch Link::send(const Logs& logs) {
   Batch batch;
   if (std::exchange(must_catch_up_, false)) batch.catch_up = true;
   if (batch.catch_up || has_entries_to_send()) encode(logs, batch);
-  batch.from = id_;
-  batch.to = peer_id_;
+  batch.from = incarnation_;
+  batch.to = peer_incarnation_;
   batch.seq = seq_;
   batch.ack = applied_;
   must_ack_ = false;
   if (std::exchange(must_probe_, false)) batch.probe = true;
   batch.answers = std::exchange(must_answer_, std::nullopt);
   if (batch.answers) {
-    batch.holds.emplace();
-    for (const auto& [id, log] : logs) batch.holds->push_back({id, log.last});
+    batch.versions.emplace();
+    for (const auto& [id, log] : logs) batch.versions->push_back({id, log.last});
   }
   return batch;
 }
@@ -57,23 +52,23 @@ void Link::encode(const Logs& logs, Batch& batch) {
 
 /// Whether the batch has entries, and builds only on what this node has applied.
 bool Link::is_next(const Batch& batch) const {
-  if (!batch.entries || !is_for_this_end(batch)) return false;
-  const std::int64_t applied = is_from_new_peer(batch) ? 0 : applied_;
+  if (!batch.entries || !is_for_this_incarnation(batch)) return false;
+  const std::int64_t applied = is_from_new_incarnation(batch) ? 0 : applied_;
   return batch.catch_up ? batch.seq > applied : batch.seq == applied + 1;
 }
 
 std::vector<LogId> Link::aliases_after(const Batch& batch) const {
   std::vector<LogId> aliases;
-  if (!batch.catch_up && !is_from_new_peer(batch)) aliases = peer_aliases_;
+  if (!batch.catch_up && !is_from_new_incarnation(batch)) aliases = peer_aliases_;
   if (batch.logs) aliases.insert(aliases.end(), batch.logs->begin(), batch.logs->end());
   return aliases;
 }
 
 Link::Entries Link::decode(const Batch& batch) const {
   read_uint53(batch.seq, "seq");
-  if (batch.holds)
-    for (const auto& pair : *batch.holds)
-      if (pair.size() != 2) throw_malformed("holds", "must consist of pairs");
+  if (batch.versions)
+    for (const auto& pair : *batch.versions)
+      if (pair.size() != 2) throw_malformed("versions", "must consist of pairs");
   if (!is_next(batch)) return {};
 
   const std::vector<LogId> aliases = aliases_after(batch);
@@ -93,14 +88,14 @@ Link::Entries Link::decode(const Batch& batch) const {
 void Link::receive(const Batch& batch, const Entries& entries) {
   // The peer has restarted, or this batch is from before its restart. Starting over is safe in
   // both cases.
-  if (is_from_new_peer(batch)) {
+  if (is_from_new_incarnation(batch)) {
     start_over();
     probe();
   }
-  peer_id_ = batch.from;
+  peer_incarnation_ = batch.from;
 
-  // A batch for an earlier process of this node builds on what that process held.
-  if (!is_for_this_end(batch)) {
+  // A batch for an earlier incarnation of this node builds on what that one held.
+  if (!is_for_this_incarnation(batch)) {
     must_answer_ = batch.seq;
     return probe();
   }
@@ -108,7 +103,7 @@ void Link::receive(const Batch& batch, const Entries& entries) {
   acked_ = std::clamp(batch.ack, acked_, seq_);
   if (state_ == State::catch_up && is_catch_up_acked()) state_ = State::replicate;
   // A catch-up may be large, so it is repeated only if the answer to a later probe shows its loss.
-  if (batch.holds && batch.answers >= catch_up_seq_ && state_ != State::catch_up) resume(batch);
+  if (batch.versions && batch.answers >= catch_up_seq_ && state_ != State::catch_up) resume(batch);
   if (batch.probe && state_ == State::probe) probe();  // the link seems to work again
 
   if (is_next(batch)) {
@@ -118,7 +113,7 @@ void Link::receive(const Batch& batch, const Entries& entries) {
     must_ack_ |= batch.catch_up.has_value();
   }
   // A gap is reported at once, but not in reply to such a report: that could go on forever.
-  if (batch.probe || (batch.seq > applied_ && !batch.holds)) must_answer_ = batch.seq;
+  if (batch.probe || (batch.seq > applied_ && !batch.versions)) must_answer_ = batch.seq;
 }
 
 void Link::start_over() {
@@ -137,7 +132,7 @@ void Link::resume(const Batch& answer) {
     return;
   }
   sent_.clear();
-  for (const auto& pair : *answer.holds) sent_[pair[0]] = pair[1];
+  for (const auto& pair : *answer.versions) sent_[pair[0]] = pair[1];
   aliases_.clear();
   state_ = State::catch_up;
   must_catch_up_ = true;

@@ -14,8 +14,8 @@ namespace glomers {
 
 using NodeIndex = std::size_t;  ///< a node's position in the cluster's list of nodes
 
-/// A node creates a new log each time it starts, and appends only to that log. The id is random,
-/// except that it equals the node's index modulo the number of nodes.
+/// Each *incarnation* of a node, from its start to its crash, appends to a log of its own, whose id
+/// also identifies it. The id is random, but equals the node's index modulo the number of nodes.
 using LogId = std::int64_t;
 using Position = std::int64_t;  ///< in a log; the first is 1
 
@@ -33,30 +33,32 @@ struct Log {
 };
 
 using Logs = std::map<LogId, Log>;
+using VersionVector = std::vector<std::vector<std::int64_t>>;  ///< [log, last position], ...
 
 /// The fields of a `replicate` message that belong to Link. SendPolicy adds its own: see Status.
 struct Batch {
   static constexpr const char* type = "replicate";
 
-  std::int64_t from = 0;  ///< identifies the sender's end of the link; a restart changes it
-  std::optional<std::int64_t> to;  ///< the receiver's end, if known
+  std::int64_t from = 0;           ///< the sender's incarnation
+  std::optional<std::int64_t> to;  ///< the receiver's, if known
   std::int64_t seq = 0;  ///< the number of the sender's last batch with `entries`, maybe this one
   std::int64_t ack = 0;  ///< the last `seq` that the sender has applied
 
   /// Runs of consecutive entries: [alias of the log, first position, entry, entry, ...].
   std::optional<std::vector<std::vector<Json>>> entries;
   std::optional<std::vector<LogId>> logs;  ///< the logs that get the next aliases; the first is 0
-  std::optional<bool> catch_up;            ///< builds on `holds`, not on earlier batches or aliases
+  std::optional<bool> catch_up;  ///< builds on `versions`, not on earlier batches or aliases
 
-  std::optional<bool> probe;                                    ///< asks for `holds`
-  std::optional<std::vector<std::vector<std::int64_t>>> holds;  ///< [log, last position], ...
-  std::optional<std::int64_t> answers;  ///< with `holds`: the `seq` of the message that it answers
+  std::optional<bool> probe;              ///< asks for `versions`
+  std::optional<VersionVector> versions;  ///< what the sender holds
+  std::optional<std::int64_t>
+      answers;  ///< with `versions`: the `seq` of the message that it answers
 
   static constexpr auto fields = std::tuple(
       field("from", &Batch::from), field("to", &Batch::to), field("seq", &Batch::seq),
       field("ack", &Batch::ack), field("entries", &Batch::entries), field("logs", &Batch::logs),
       field("catch_up", &Batch::catch_up), field("probe", &Batch::probe),
-      field("holds", &Batch::holds), field("answers", &Batch::answers));
+      field("versions", &Batch::versions), field("answers", &Batch::answers));
 };
 
 /// This node's end of the link to one peer. It decides what a batch contains, and has no clock.
@@ -76,7 +78,7 @@ class Link {
   using Entries = std::vector<std::pair<EntryId, Json>>;
 
   /// Starts in `replicate`, assuming that the peer holds nothing.
-  explicit Link(std::int64_t id) : first_id_(id), id_(id) {}
+  explicit Link(LogId incarnation) : incarnation_(incarnation) {}
 
   /// Records that this node has new entries that did not come from the peer.
   void add_unsent() { has_unsent_ = true; }
@@ -84,8 +86,6 @@ class Link {
   void pause() { state_ = State::probe; }
   /// Enters `probe`, and makes the next batch ask what the peer holds.
   void probe();
-  /// Rejects all batches that the peer has sent so far, as a restart would.
-  void fence();
 
   Batch send(const Logs& logs);
 
@@ -103,14 +103,18 @@ class Link {
   bool is_urgent() const { return must_probe_ || must_answer_ || must_ack_ || must_catch_up_; }
   /// Whether the peer is known to hold everything that this node holds.
   bool is_current() const { return state_ == State::replicate && !has_unsent_ && !has_unacked(); }
-  bool is_for_this_end(const Batch& batch) const { return batch.to.value_or(first_id_) == id_; }
+  bool is_for_this_incarnation(const Batch& batch) const {
+    return batch.to.value_or(incarnation_) == incarnation_;
+  }
   /// Whether no entries have been in flight, in either direction, since the peer sent this batch.
   bool is_in_step(const Batch& batch) const {
-    return is_for_this_end(batch) && batch.seq == applied_ && batch.ack == seq_;
+    return is_for_this_incarnation(batch) && batch.seq == applied_ && batch.ack == seq_;
   }
 
  private:
-  bool is_from_new_peer(const Batch& batch) const { return peer_id_ && peer_id_ != batch.from; }
+  bool is_from_new_incarnation(const Batch& batch) const {
+    return peer_incarnation_ && peer_incarnation_ != batch.from;
+  }
   bool is_catch_up_acked() const { return acked_ >= catch_up_seq_; }
   bool is_next(const Batch& batch) const;
   std::vector<LogId> aliases_after(const Batch& batch) const;
@@ -118,9 +122,8 @@ class Link {
   void start_over();
   void resume(const Batch& answer);
 
-  std::int64_t first_id_;
-  std::int64_t id_;
-  std::optional<std::int64_t> peer_id_;
+  LogId incarnation_;
+  std::optional<LogId> peer_incarnation_;
 
   // Sending.
   State state_ = State::replicate;

@@ -19,11 +19,6 @@ constexpr Time min_retry_interval = 500ms;
 constexpr Time max_retry_interval = 2s;
 constexpr Time max_probe_interval = 4s;
 
-// How long a starting node waits for a batch before it probes its neighbours. A busy cluster sends
-// one sooner. The hub goes first, because its probes make those of its followers unnecessary.
-constexpr Time first_hub_probe = 2 * min_retry_interval;
-constexpr Time first_follower_probe = first_hub_probe + min_retry_interval;
-
 /// At most ten years, so that sums do not overflow.
 Time from_wire(std::int64_t ms) {
   return std::chrono::milliseconds(std::clamp<std::int64_t>(ms, 0, 315'000'000'000));
@@ -40,9 +35,9 @@ SendPolicy::SendPolicy(Node& node, const Logs& logs, LogId own_log, Time latency
   for (NodeIndex index = 0; index < node.ids().size(); ++index) {
     if (index == node.index()) continue;
     Peer& peer = peers_.emplace_back(Peer{index, Link(own_log), is_own_hub()});
-    // This may be a restart, so the node must contact its neighbours.
+    // This may be a restart, so the node probes the neighbours that send it nothing.
     if (is_neighbour(peer))
-      peer.deadline = node.now() + (is_own_hub() ? first_hub_probe : first_follower_probe);
+      peer.deadline = node.now() + min_reply_time;
     else
       peer.link.pause();
   }
@@ -50,9 +45,7 @@ SendPolicy::SendPolicy(Node& node, const Logs& logs, LogId own_log, Time latency
 }
 
 SendPolicy::Peer& SendPolicy::peer(const std::string& id) {
-  for (Peer& peer : peers_)
-    if (node_.ids()[peer.index] == id) return peer;
-  throw RpcError(ErrorCode::not_supported, "only other nodes may send this message");
+  return *std::ranges::find(peers_, id, [this](const Peer& peer) { return id_of(peer); });
 }
 
 void SendPolicy::add_unsent(const Peer* from) {
@@ -71,9 +64,14 @@ void SendPolicy::receive(Peer& peer, const Batch& batch, const Status& status,
   const std::int64_t acked = link.acked();
   link.receive(batch, entries);
 
-  if (link.state() != State::probe) peer.silent_since = never;
+  if (link.state() != State::probe) {
+    if (is_suspected(peer)) node_.log(id_of(peer) + " responds again");
+    peer.silent_since = never;
+  }
+  if (batch.catch_up && !entries.empty())
+    node_.log("caught up with " + id_of(peer) + "; entries: " + std::to_string(entries.size()));
   if (batch.entries) peer.reply_due = std::min(peer.reply_due, now + reply_time_);
-  if (status.echo && link.is_for_this_end(batch))
+  if (status.echo && link.is_for_this_incarnation(batch))
     rtt_.add(now - started_at_ - from_wire(*status.echo));
   receive_status(peer, status);
 
@@ -141,13 +139,14 @@ void SendPolicy::choose_hub() {
   NodeIndex hub = 0;
   while (hub < node_.index() && is_suspected(peers_[hub])) ++hub;
   if (std::exchange(hub_, hub) == hub) return;
+  node_.log("the hub is now " + node_.ids()[hub]);
   for (Peer& peer : peers_) {
     if (is_own_hub()) peer.is_follower = peer.index > hub;  // until it says otherwise
     // The new hub must learn of its role. If the first k nodes have failed, the next k may have
     // failed too, so they are all probed at once.
-    const bool is_candidate =
+    const bool may_become_hub =
         peer.index >= hub && peer.index <= 2 * hub && peer.index < node_.index();
-    if (is_candidate && is_responsive(peer) && peer.link.state() != State::catch_up) probe(peer);
+    if (may_become_hub && is_responsive(peer) && peer.link.state() != State::catch_up) probe(peer);
   }
 }
 
@@ -168,6 +167,7 @@ void SendPolicy::repair() {
 }
 
 void SendPolicy::probe(Peer& peer) {
+  if (!is_responsive(peer) && !is_suspected(peer)) node_.log("suspects " + id_of(peer));
   peer.link.probe();
   peer.silent_since = std::min(peer.silent_since, node_.now());
   peer.probed_at = node_.now();
@@ -193,7 +193,7 @@ void SendPolicy::send(Peer& peer) {
   peer.reply_due = is_watched ? now + reply_time_ + retry_interval() / 2 : never;
   Json body = to_body(batch);
   body.update(to_body(status));
-  node_.send(node_.ids()[peer.index], std::move(body));
+  node_.send(id_of(peer), std::move(body));
 }
 
 Status SendPolicy::status_for(const Peer& peer) const {

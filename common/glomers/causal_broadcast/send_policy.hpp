@@ -44,13 +44,6 @@ struct Status {
 /// with the round-trip time.
 class SendPolicy {
  public:
-  /// What this node's probes say about a peer.
-  enum class Health {
-    responsive,  ///< no probe is unanswered
-    probed,      ///< one probe is unanswered so far
-    suspected,   ///< a probe went unanswered and was repeated; the peer cannot be this node's hub
-  };
-
   struct Peer {
     NodeIndex index;
     Link link;
@@ -63,17 +56,13 @@ class SendPolicy {
     Time heard_at = long_ago;
     Time clock{0};  ///< the peer's clock at `heard_at`
 
-    Health health() const {
-      if (silent_since == never) return Health::responsive;
-      return probed_at > silent_since ? Health::suspected : Health::probed;
-    }
     bool is_awaited() const { return deadline != never; }
   };
 
   /// Must be constructed when the node is ready.
   SendPolicy(Node& node, const Logs& logs, LogId own_log, Time latency_budget);
 
-  /// Throws RpcError unless the id is that of another node.
+  /// The id must be that of another node.
   Peer& peer(const std::string& id);
 
   /// Records that this node has new entries: from a peer, or its own if `from` is null. They are
@@ -93,10 +82,12 @@ class SendPolicy {
   void send(Peer& peer);
   Status status_for(const Peer& peer) const;
 
+  const std::string& id_of(const Peer& peer) const { return node_.ids()[peer.index]; }
   bool is_own_hub() const { return hub_ == node_.index(); }
   bool is_neighbour(const Peer& peer) const { return peer.index == hub_ || peer.is_follower; }
-  static bool is_responsive(const Peer& peer) { return peer.health() == Health::responsive; }
-  static bool is_suspected(const Peer& peer) { return peer.health() == Health::suspected; }
+  static bool is_responsive(const Peer& peer) { return peer.silent_since == never; }
+  /// Whether a probe went unanswered and was repeated. Such a peer cannot be this node's hub.
+  static bool is_suspected(const Peer& peer) { return peer.probed_at > peer.silent_since; }
   bool is_unreached(const Peer& peer) const;
   bool has_entries_to_send() const;
   bool is_quiet() const;

@@ -1,38 +1,10 @@
 #pragma once
 
 #include <algorithm>
-#include <chrono>
-#include <optional>
-#include <utility>
 
-#include "glomers/time.hpp"
+#include "glomers/rtt_estimator.hpp"
 
 namespace glomers {
-
-/// An estimate of the round-trip time to other nodes, as in TCP (RFC 6298) but smoother.
-class RttEstimator {
- public:
-  void add(Time sample) {
-    // Clock drift can make a sample negative, and a paused process can make it huge.
-    sample = std::clamp<Time>(sample, 0s, 2 * srtt_ + 1s);
-    if (std::exchange(is_first_, false)) srtt_ = sample;
-    const Time error = sample - srtt_;
-    srtt_ += error / 16;
-    rttvar_ += (std::chrono::abs(error) - rttvar_) / 16;
-  }
-
-  Time srtt() const { return srtt_; }
-  /// The factor is TCP's. The constant covers two timestamps that are rounded to milliseconds.
-  Time margin() const { return 4 * rttvar_ + 2ms; }
-  /// The retransmission timeout: few round trips take longer.
-  Time rto() const { return srtt_ + margin(); }
-
- private:
-  bool is_first_ = true;
-  // Until the first sample: the slowest network in the challenges, on a machine that is a bit busy.
-  Time srtt_ = 200ms;
-  Time rttvar_ = 10ms;
-};
 
 /// Decides when new entries are sent. A hub sends at regular ticks, as far apart as the latency
 /// budget allows, and its followers send so that their entries arrive just before a tick.

@@ -15,28 +15,29 @@ namespace glomers {
 /// election. Nodes need not agree on a leader, and one that has none appends by itself.
 class Appender {
  public:
-  Appender(Node& node, LogStore& store, StateMachine& state, Time linger);
+  /// Calls `wake` when a round may be due: batches have arrived, or a leader is found.
+  Appender(Node& node, LogStore& store, StateMachine& state, Time linger,
+           std::function<void()> wake);
 
   /// Whether this node's proposal, or a batch of another node, waits to be appended.
   bool has_batches() const { return !pending_batches().empty(); }
-  /// Called when a batch of another node arrives.
-  std::function<void()> on_batches;
 
   // A node works in *rounds*, each with at most one attempt to append.
-  Time next_round_at() const { return next_round_at_; }
+  Time next_round_at() const;
   bool is_in_round() const { return round_started_at_ != never; }
   void begin_round() { round_started_at_ = node_.now(); }
   void end_round();
 
-  void start();
-  bool should_read_tail() const { return role_ == Role::candidate; }
+  /// Probes the first few nodes, unless this node already has a better leader.
+  void seek_leader();
 
-  /// Appends or forwards the batches.
-  void attempt(const std::function<void(bool)>& done);
+  /// Whether attempt() would append to a tail that another node has probably changed.
+  bool should_read_tail() const { return !is_follower() && is_contended(); }
+
+  /// Appends or forwards the batches. Afterwards, the store's tail may be ahead of the state.
+  void attempt(const std::function<void()>& done);
 
  private:
-  enum class Role { starting, follower, candidate, leader };
-
   /// A follower's request, which is answered once its batches are applied.
   struct Forward {
     Message request;
@@ -47,9 +48,9 @@ class Appender {
   Page pending_batches() const;
   void adopt(const Page& batches);
 
-  void seek_leader();
+  bool is_follower() const { return leader_ < node_.index(); }
   void probe(std::size_t index);
-  void forward(const std::function<void(bool)>& done);
+  void forward(const std::function<void()>& done);
   void on_forward_failed(const std::string& reason);
   void on_forward(const Message& request);
   void answer_forwards();
@@ -64,14 +65,15 @@ class Appender {
   LogStore& store_;
   StateMachine& state_;
   const Time linger_;
+  const std::function<void()> wake_;
 
   std::map<std::string, CommandBatch> adopted_;  ///< the batches of other nodes, by session
   std::map<std::string, Forward> forwards_;      ///< by follower
 
-  Role role_ = Role::starting;
   std::size_t leader_ = 0;        ///< an index; this node's own if it has no leader
   std::set<std::size_t> probed_;  ///< the nodes with an unanswered probe
   int failed_forwards_ = 0;       ///< since the last one that succeeded
+  Time sought_leader_at_ = long_ago;
 
   Time round_started_at_ = never;
   Time next_round_at_ = long_ago;

@@ -8,11 +8,6 @@ namespace {
 /// Above the limit for requests, and below what nodes can parse once a batch is in a segment.
 constexpr int max_batch_depth = 450;
 
-const Json& member(const Json& object, const std::string& field, const char* name) {
-  if (!object.contains(name)) throw_malformed(field + '.' + name, "is missing");
-  return object[name];
-}
-
 }  // namespace
 
 Segment Segment::from_page(std::int64_t number) const {
@@ -41,18 +36,17 @@ void read_value(const Json& json, const std::string& field, CommandBatch& out) {
   json[2].get_to(out.commands);
 }
 
-void read_value(const Json& json, const std::string& field, Segment& out) {
-  out.first_page = read_uint53(member(json, field, "first"), field + ".first");
-  out.writer = read_uint53(member(json, field, "writer"), field + ".writer");
-  out.pages.clear();
-  read_value(member(json, field, "pages"), field + ".pages", out.pages);
-  if (out.pages.empty()) throw_malformed(field + ".pages", "must not be empty");
+void read_value(const Json& json, const std::string&, Segment& out) {
+  out.first_page = read_uint53(read_field(json, "first"), "first");
+  out.writer = read_uint53(read_field(json, "writer"), "writer");
+  out.pages = read_field<std::vector<Page>>(json, "pages");
+  if (out.pages.empty()) throw_malformed("pages", "must not be empty");
 }
 
-void read_value(const Json& json, const std::string& field, LogSnapshot& out) {
-  out.open_page = read_uint53(member(json, field, "page"), field + ".page");
-  read_value(member(json, field, "sessions"), field + ".sessions", out.sessions);
-  out.state = member(json, field, "state");
+void read_value(const Json& json, const std::string&, LogSnapshot& out) {
+  out.open_page = read_uint53(read_field(json, "page"), "page");
+  out.sessions = read_field<Sessions>(json, "sessions");
+  out.state = read_field(json, "state");
 }
 
 }  // namespace glomers

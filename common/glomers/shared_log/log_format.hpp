@@ -12,10 +12,13 @@
 
 namespace glomers {
 
-/// Commands that one process submitted together. A page holds many batches, and is sent many times,
+/// All keys of the log begin with this. Applications may use any others.
+inline const std::string log_key_prefix = "shared-log/";
+
+/// Commands that one node submitted together. A page holds many batches, and is sent many times,
 /// so in JSON the fields have no names: ["session", number, [command, ...]].
 struct CommandBatch {
-  std::string session;      ///< identifies the process
+  std::string session;      ///< identifies an incarnation of a node
   std::int64_t number = 0;  ///< within the session; the first is 1
   std::vector<Json> commands;
 

@@ -3,6 +3,13 @@
 #include <algorithm>
 
 namespace glomers {
+namespace {
+
+std::string page_key(std::int64_t number) {
+  return log_key_prefix + std::to_string(number);
+}
+
+}  // namespace
 
 LogStore::LogStore(Node& node, std::function<void(const Page&)> check)
     : node_(node), kv_(lin_kv(node)), check_(std::move(check)) {}
@@ -26,7 +33,7 @@ void LogStore::append(const Page& batches, std::function<void(bool)> done) {
     }
     done(result.ok());
   };
-  kv_.cas("head", tail_, next, IfMissing::create, on_reply, until_reply());
+  kv_.cas(log_key_prefix + "tail", tail_, next, IfMissing::create, on_reply, until_reply());
 }
 
 void LogStore::set_tail(const Segment& tail, Time seen_at) {
@@ -46,7 +53,7 @@ void LogStore::store_closed_pages() {
       else
         is_stored_.erase(number);
     };
-    kv_.write(number, tail_.page(number), on_reply, until_reply());
+    kv_.write(page_key(number), tail_.page(number), on_reply, until_reply());
   }
 }
 
@@ -54,7 +61,7 @@ void LogStore::store_closed_pages() {
 
 /// Going on without a malformed value would corrupt the state, so this waits for its repair.
 template <class T>
-void LogStore::read(const Json& key, std::optional<T> fallback, RetryPolicy policy,
+void LogStore::read(const std::string& key, std::optional<T> fallback, RetryPolicy policy,
                     const std::function<void(const T&)>& done) {
   const auto on_reply = [=, this](const Result<T>& result) {
     if (result.failed_with(ErrorCode::key_does_not_exist)) {
@@ -64,7 +71,7 @@ void LogStore::read(const Json& key, std::optional<T> fallback, RetryPolicy poli
     try {
       check(result.get());
     } catch (const std::exception& error) {
-      node_.log("cannot use key " + to_text(key) + " of lin-kv: " + error.what());
+      node_.log("cannot use key " + key + " of lin-kv: " + error.what());
       node_.after(1s, [=, this] { read(key, fallback, policy, done); });
       return;
     }
@@ -83,7 +90,7 @@ void LogStore::read_tail(std::function<void()> done) {
     set_tail(tail, sent);
     done();
   };
-  read<Segment>("head", Segment(), until_reply(), on_read);
+  read<Segment>(log_key_prefix + "tail", Segment(), until_reply(), on_read);
 }
 
 void LogStore::read_pages(std::int64_t first, std::int64_t count,
@@ -91,7 +98,7 @@ void LogStore::read_pages(std::int64_t first, std::int64_t count,
   const auto pages = std::make_shared<std::vector<Page>>(count + 1);  // and an empty open page
   const auto missing = std::make_shared<std::int64_t>(count);
   for (std::int64_t i = 0; i < count; ++i)
-    read<Page>(first + i, std::nullopt, until_reply(), [=, this](const Page& page) {
+    read<Page>(page_key(first + i), std::nullopt, until_reply(count), [=, this](const Page& page) {
       (*pages)[i] = page;
       if (--*missing == 0) done({first, std::move(*pages), tail_.writer});
     });
@@ -100,24 +107,31 @@ void LogStore::read_pages(std::int64_t first, std::int64_t count,
 // Snapshots.
 
 void LogStore::write_snapshot(const Json& snapshot) {
-  kv_.write("snapshot", snapshot, [](const RpcResult&) {});
+  kv_.write(log_key_prefix + "snapshot", snapshot, [](const RpcResult&) {});
 }
 
 void LogStore::read_snapshot(const Kv::ReadCallback<LogSnapshot>& done) {
-  kv_.read_or<LogSnapshot>("snapshot", {}, done, until_reply());
+  kv_.read_or<LogSnapshot>(log_key_prefix + "snapshot", {}, done, until_reply(tail_.first_page));
 }
 
 // Timeouts.
 
+/// A request that was repeated may mean loss or distance, so it is no sample (Karn's algorithm). A
+/// small read that is sent only once tells the two apart.
 void LogStore::measure_rtt(Time sent) {
-  const Time sample = node_.now() - sent;
-  if (tail_seen_at_ == long_ago) rtt = std::min(rtt, sample);
-  rtt += sample < until_reply().timeout ? (sample - rtt) / 8 : 2ms;
-  rtt = std::min<Time>(rtt, 500ms);
+  if (node_.now() - sent < until_reply().timeout) return rtt_.add(node_.now() - sent);
+  const auto on_reply = [this, pinged = node_.now()](const RpcResult& result) {
+    if (!result.failed_with(ErrorCode::timeout)) rtt_.add(node_.now() - pinged);
+  };
+  kv_.read<Json>(log_key_prefix + "ping", on_reply, {.timeout = max_log_timeout});
 }
 
-RetryPolicy LogStore::until_reply() const {
-  return {.attempts = RetryPolicy::unlimited, .timeout = 100ms + 4 * rtt};
+/// Many pages take longer than a round trip, and repeating the requests would only delay them more.
+/// So each adds a tenth of the slack, in which 100 kB pass a link of 100 Mbit/s.
+RetryPolicy LogStore::until_reply(std::int64_t pages) const {
+  const Time transfer = std::min<std::int64_t>(pages, INT32_MAX) * timeout_slack / 10;
+  const Time timeout = std::min(timeout_slack + rtt_.rto() + transfer, max_log_timeout);
+  return {RetryPolicy::unlimited, timeout, std::min(4 * timeout, max_log_timeout)};
 }
 
 }  // namespace glomers

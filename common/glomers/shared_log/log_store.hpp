@@ -4,10 +4,16 @@
 #include <map>
 #include <optional>
 
+#include "glomers/rtt_estimator.hpp"
 #include "glomers/services.hpp"
 #include "glomers/shared_log/log_format.hpp"
 
 namespace glomers {
+
+/// What a timeout allows for a busy machine.
+constexpr Time timeout_slack = 100ms;
+/// Bounds the timeouts. Clients must not give up before their node gives up on a lost message.
+constexpr Time max_log_timeout = 2500ms;
 
 /// The log in lin-kv: a list of batches, cut into pages. Any number of nodes may use it at once.
 ///
@@ -45,22 +51,24 @@ class LogStore {
   void write_snapshot(const Json& snapshot);
   void read_snapshot(const Kv::ReadCallback<LogSnapshot>& done);
 
-  Time rtt = 200ms;  ///< the estimated round-trip time
-  RetryPolicy until_reply() const;
+  /// The round-trip time to lin-kv.
+  RttEstimator& rtt() { return rtt_; }
 
  private:
   template <class T>
-  void read(const Json& key, std::optional<T> fallback, RetryPolicy policy,
+  void read(const std::string& key, std::optional<T> fallback, RetryPolicy policy,
             const std::function<void(const T&)>& done);
   void check(const Page& page) const { check_(page); }
   void check(const Segment& segment) const;
   void set_tail(const Segment& tail, Time seen_at);
   void store_closed_pages();
   void measure_rtt(Time sent);
+  RetryPolicy until_reply(std::int64_t pages = 0) const;
 
   Node& node_;
   Kv kv_;
   const std::function<void(const Page&)> check_;
+  RttEstimator rtt_;
   Segment tail_;
   Time tail_seen_at_ = long_ago;
   std::map<std::int64_t, bool> is_stored_;  ///< by page; false while the write is in progress

@@ -9,38 +9,41 @@ namespace {
 constexpr Time max_staleness = 15ms;
 /// A node that has been idle for this long catches up before it proposes a batch. Otherwise the
 /// snapshot might include the batch, and the node would have to read every page.
-constexpr Time max_state_age = 10s;
+constexpr Time max_idle_time = 10s;
 /// A starting node reads the pages after the snapshot, so there should be few of them.
 constexpr std::size_t min_bytes_between_snapshots = 8 * page_bytes;
-constexpr std::int64_t max_parallel_reads = 64;
-
-std::string new_session(Random random) {
-  random.next();  // the node's first msg_id
-  return std::to_string(random.next() >> 16);
-}
+/// A node that catches up reads this many pages at once, and this many times more in each step.
+constexpr std::int64_t read_ahead = 32;
 
 }  // namespace
 
 SharedLog::SharedLog(Node& node, const Options& options)
     : node_(node),
       state_({options.apply, options.check, options.save, options.load},
-             new_session(node.random())),
+             std::to_string(node.random().next() >> 16)),
       store_(node, [this](const Page& page) { state_.check(page); }),
-      appender_(node, store_, state_, options.linger) {
-  appender_.on_batches = [this] { start_round(); };
-}
+      appender_(node, store_, state_, options.linger, [this] { start_round(); }) {}
 
 void SharedLog::submit(Json command, Done done) {
+  check_size(command, "the command");
   state_.check_command(command);
   commands_.push_back(std::move(command));
-  callbacks_.push_back(std::move(done));
+  callbacks_.push_back(
+      [this, request = node_.current_request(), done = std::move(done)](const auto& outcome) {
+        node_.run_as_handler(request, [&] {
+          if (outcome.error) std::rethrow_exception(outcome.error);
+          done(outcome.result);
+        });
+      });
   start_round();
 }
 
 void SharedLog::read(std::function<void()> done) {
-  const Time oldest = node_.now() - max_staleness - 2 * store_.rtt;
+  const Time oldest = node_.now() - std::min<Time>(max_staleness + 2 * store_.rtt().srtt(), 1s);
   if (oldest <= up_to_date_at_) return done();
-  readers_.emplace(oldest, std::move(done));
+  readers_.emplace(oldest, [this, request = node_.current_request(), done = std::move(done)] {
+    node_.run_as_handler(request, done);
+  });
   start_round();
 }
 
@@ -49,43 +52,47 @@ void SharedLog::read(std::function<void()> done) {
 /// Starts a round if there is work, and the previous round and the pause after it are over.
 void SharedLog::start_round() {
   if (appender_.is_in_round() || (!has_commands() && readers_.empty())) return;
-  if (has_commands()) appender_.start();
   node_.cancel(round_timer_);
   if (node_.now() < appender_.next_round_at()) {
     round_timer_ = node_.after(appender_.next_round_at() - node_.now(), [this] { start_round(); });
     return;
   }
+  node_.run_as_handler(nullptr, [this] { run_round(); });  // a round belongs to no request
+}
+
+void SharedLog::run_round() {
   appender_.begin_round();
-  const auto is_old = [this] { return node_.now() > up_to_date_at_ + max_state_age; };
-  if (has_commands() && !is_old() && !appender_.should_read_tail()) return append();
-  store_.read_tail([this, is_old] {
+  const bool was_idle = node_.now() > round_ended_at_ + max_idle_time;
+  if (was_idle) appender_.seek_leader();
+  if (was_idle || !has_commands()) return store_.read_tail([this] { catch_up(); });
+  if (!appender_.should_read_tail()) return append();
+  store_.read_tail([this] {
     state_.learn(store_.tail());
-    const bool needs_snapshot = is_old() && missing_pages() > max_parallel_reads;
-    if (has_commands() && appender_.should_read_tail() && !needs_snapshot) return append();
-    catch_up();
+    // Any missing pages are read afterwards, or another writer would get in between.
+    has_commands() && appender_.should_read_tail() ? append() : catch_up();
   });
 }
 
 void SharedLog::append() {
   if (!state_.proposal() && (!commands_.empty() || !readers_.empty())) propose();
-  appender_.attempt([this](bool has_new_tail) { has_new_tail ? catch_up() : end_round(); });
+  appender_.attempt([this] { catch_up(); });
 }
 
 /// All that is in the log now will precede the batch, so even an empty one serves the readers.
 void SharedLog::propose() {
   const auto on_applied = [this, callbacks = std::exchange(callbacks_, {}),
-                           proposed_at = node_.now()](const StateMachine::Results& results) {
+                           proposed_at = node_.now()](const StateMachine::Outcomes& outcomes) {
     up_to_date_at_ = std::max(up_to_date_at_, proposed_at);
-    for (std::size_t i = 0; i < results.size(); ++i)
-      node_.run_as_handler(nullptr, [&] { callbacks[i](results[i]); });
+    for (std::size_t i = 0; i < outcomes.size(); ++i) callbacks[i](outcomes[i]);
   };
   state_.propose(std::exchange(commands_, {}), on_applied);
 }
 
 void SharedLog::end_round() {
   while (!readers_.empty() && readers_.begin()->first <= up_to_date_at_)
-    node_.run_as_handler(nullptr, readers_.extract(readers_.begin()).mapped());
+    readers_.extract(readers_.begin()).mapped()();
   appender_.end_round();
+  round_ended_at_ = node_.now();
   start_round();
 }
 
@@ -97,34 +104,39 @@ void SharedLog::catch_up() {
   // Unless the node is this far behind, the snapshot may be older than its own state.
   if (std::cmp_greater(missing_pages(), 2 * bytes_between_snapshots() / page_bytes))
     return read_snapshot();
-  if (missing_pages() > 0) return read_pages();
+  if (missing_pages() > 0) return read_pages(read_ahead);
   up_to_date_at_ = std::max(up_to_date_at_, store_.tail_seen_at());
-  if (store_.tail().writer == node_.index() &&
-      state_.bytes_since_snapshot() >= bytes_between_snapshots())
-    store_.write_snapshot(state_.save());
+  if (state_.last_writer() == node_.index() &&
+      state_.bytes_since_snapshot() >= bytes_between_snapshots()) {
+    node_.log("saves a snapshot at page " + std::to_string(state_.open_page()));
+    // If `save` throws, the log goes on without the snapshot.
+    node_.run_as_handler(nullptr, [this] { store_.write_snapshot(state_.save()); });
+  }
   end_round();
 }
 
 void SharedLog::read_snapshot() {
+  node_.log("catches up on " + std::to_string(missing_pages()) + " pages");
   store_.read_snapshot([this](const Result<LogSnapshot>& snapshot) {
     try {
-      state_.restore(snapshot.get());
+      if (state_.restore(snapshot.get()))
+        node_.log("loaded the snapshot at page " + std::to_string(state_.open_page()));
     } catch (const std::exception& error) {
       node_.log(std::string("cannot use the snapshot: ") + error.what());
     }
-    read_pages();
+    read_pages(read_ahead);
   });
 }
 
-void SharedLog::read_pages() {
+void SharedLog::read_pages(std::int64_t max_count) {
   if (missing_pages() <= 0) return catch_up();
-  const auto on_read = [this](const Segment& pages) {
+  const auto on_read = [this, max_count](const Segment& pages) {
     const bool had_proposal = state_.proposal().has_value();
     state_.learn(pages);
     if (had_proposal && !state_.proposal()) return catch_up();  // the snapshot is now usable
-    read_pages();
+    read_pages(max_count * read_ahead);
   };
-  store_.read_pages(state_.open_page(), std::min(missing_pages(), max_parallel_reads), on_read);
+  store_.read_pages(state_.open_page(), std::min(missing_pages(), max_count), on_read);
 }
 
 /// The log grows by the size of a snapshot before the next, so snapshots cost about as many bytes

@@ -16,10 +16,11 @@ namespace glomers {
 class SharedLog {
  public:
   struct Options {
-    /// Runs a command, on every node, and returns its result. Must be deterministic and not throw.
+    /// Runs a command, on every node, and returns its result. Must be deterministic. An
+    /// exception becomes the reply to the request that submitted the command.
     std::function<Json(const Json& command)> apply;
-    /// Throws if `apply` could not run the command.
-    std::function<void(const Json& command)> check;
+    /// Optional. Throws for a malformed command, which keeps it out of the log.
+    std::function<void(const Json& command)> check = nullptr;
     /// Save and restore the whole state, so that a node need not read all that it has missed. If
     /// the saved state is malformed, `load` must throw before it changes anything.
     std::function<Json()> save;
@@ -35,16 +36,18 @@ class SharedLog {
   SharedLog(const SharedLog&) = delete;
   SharedLog& operator=(const SharedLog&) = delete;
 
-  /// Appends a command, and calls back with its result. Throws what Options::check throws.
+  /// Appends a command, and calls back with its result. Throws what Options::check throws, or
+  /// malformed-request if the command is larger than max_value_bytes.
   void submit(Json command, Done done);
 
   /// Calls back once this node's state is recent: it lacks only commands of the last 15 ms and two
-  /// round trips to lin-kv before the call. On a node that is busy with commands, this takes no
-  /// message. For a linearizable read, submit a command.
+  /// round trips to lin-kv before the call, and none older than a second. On a node that is busy
+  /// with commands, this takes no message. For a linearizable read, submit a command.
   void read(std::function<void()> done);
 
  private:
   void start_round();
+  void run_round();
   void append();
   void propose();
   void end_round();
@@ -52,7 +55,7 @@ class SharedLog {
 
   void catch_up();
   void read_snapshot();
-  void read_pages();
+  void read_pages(std::int64_t max_count);
   std::int64_t missing_pages() const { return store_.tail().first_page - state_.open_page(); }
   std::size_t bytes_between_snapshots() const;
 
@@ -61,10 +64,11 @@ class SharedLog {
   LogStore store_;
   Appender appender_;
 
-  std::vector<Json> commands_;                          ///< for the next proposal
-  std::vector<Done> callbacks_;                         ///< one per command
+  std::vector<Json> commands_;  ///< for the next proposal
+  std::vector<std::function<void(const StateMachine::Outcome&)>> callbacks_;  ///< one per command
   std::multimap<Time, std::function<void()>> readers_;  ///< by the oldest state that they accept
   Time up_to_date_at_ = long_ago;                       ///< all that the log had by then is applied
+  Time round_ended_at_ = long_ago;
   TimerId round_timer_ = {};
 };
 

@@ -7,9 +7,6 @@
 namespace glomers {
 namespace {
 
-/// A node keeps this much of the log in memory. A follower that lacks more reads it from lin-kv.
-constexpr std::size_t max_recent_bytes = 32 * page_bytes;
-
 std::int64_t last_batch(const Sessions& sessions, const std::string& session) {
   const auto found = sessions.find(session);
   return found == sessions.end() ? 0 : found->second;
@@ -18,9 +15,12 @@ std::int64_t last_batch(const Sessions& sessions, const std::string& session) {
 }  // namespace
 
 StateMachine::StateMachine(Application application, std::string session)
-    : application_(std::move(application)), session_(std::move(session)) {}
+    : application_(std::move(application)), session_(std::move(session)) {
+  ensure(application_.apply && application_.save && application_.load,
+         "a SharedLog has the options `apply`, `save` and `load`");
+}
 
-void StateMachine::propose(std::vector<Json> commands, std::function<void(const Results&)> done) {
+void StateMachine::propose(std::vector<Json> commands, std::function<void(const Outcomes&)> done) {
   ensure(!proposal_, "S2: a session proposes one batch at a time");
   proposal_ = {session_, last_batch(sessions_, session_) + 1, std::move(commands)};
   on_applied_ = std::move(done);
@@ -28,7 +28,7 @@ void StateMachine::propose(std::vector<Json> commands, std::function<void(const 
 
 void StateMachine::check(const Page& batches) const {
   for (const CommandBatch& batch : batches) {
-    for (const Json& command : batch.commands) application_.check(command);
+    for (const Json& command : batch.commands) check_command(command);
     if (batch.session == session_ && !is_applied(batch) && !is_proposal(batch))
       throw_malformed("batches", "has one in this node's session that this node did not send");
   }
@@ -45,7 +45,6 @@ void StateMachine::learn(const Segment& segment) {
       applied.push_back(page[i]);
       open_.writer = segment.writer;
       if (!is_applied(page[i])) apply(page[i]);
-      on_batch();
     }
     if (number < segment.open_page()) close_page();
   }
@@ -54,12 +53,29 @@ void StateMachine::learn(const Segment& segment) {
 void StateMachine::apply(const CommandBatch& batch) {
   ensure(batch.number > sessions_[batch.session], "S2: each batch is applied once");
   sessions_[batch.session] = batch.number;
-  Results results;
-  for (const Json& command : batch.commands) results.push_back(application_.apply(command));
+  Outcomes outcomes;
+  for (const Json& command : batch.commands) {
+    Outcome outcome = run(command);
+    if (batch.session == session_) outcomes.push_back(std::move(outcome));
+  }
   if (batch.session != session_) return;
   ensure(is_proposal(batch), "S3: only its own batch completes a proposal");
   proposal_.reset();
-  std::exchange(on_applied_, nullptr)(results);
+  std::exchange(on_applied_, nullptr)(outcomes);
+}
+
+/// A command that throws does so on every node, and fails alone. But memory may run out on just
+/// one.
+StateMachine::Outcome StateMachine::run(const Json& command) {
+  try {
+    return {application_.apply(command), nullptr};
+  } catch (const InvariantError&) {
+    throw;
+  } catch (const std::bad_alloc&) {
+    throw InvariantError("S1: all nodes apply a command alike", "out of memory in a command");
+  } catch (...) {
+    return {nullptr, std::current_exception()};
+  }
 }
 
 bool StateMachine::is_proposal(const CommandBatch& batch) const {
@@ -76,12 +92,14 @@ bool StateMachine::is_applied(const Page& batches) const {
 }
 
 void StateMachine::close_page() {
-  for (; recent_bytes_ > max_recent_bytes; recent_.pop_front())
-    recent_bytes_ -= recent_.front().size();
   recent_.push_back(to_text(std::exchange(open_.pages.back(), {})));
   recent_bytes_ += recent_.back().size();
   bytes_since_snapshot_ += recent_.back().size();
   ++open_.first_page;
+}
+
+void StateMachine::trim_recent_pages(std::size_t max_bytes) {
+  for (; recent_bytes_ > max_bytes; recent_.pop_front()) recent_bytes_ -= recent_.front().size();
 }
 
 Segment StateMachine::applied_since(std::int64_t page) const {

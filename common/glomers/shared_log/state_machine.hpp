@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <exception>
 #include <functional>
 #include <map>
 #include <optional>
@@ -28,24 +29,30 @@ class StateMachine {
     std::function<void(const Json& state)> load;
   };
 
-  using Results = std::vector<Json>;  ///< one per command
+  /// What Application::apply returned or threw.
+  struct Outcome {
+    Json result;
+    std::exception_ptr error;
+  };
+  using Outcomes = std::vector<Outcome>;  ///< one per command
 
-  /// No other process, past or present, may have the same session.
+  /// No other node, past or present, may have the same session.
   StateMachine(Application application, std::string session);
 
   /// Makes the commands this session's next batch, which the caller must get into the log.
-  void propose(std::vector<Json> commands, std::function<void(const Results&)> done);
+  void propose(std::vector<Json> commands, std::function<void(const Outcomes&)> done);
   /// That batch, until it is applied.
   const std::optional<CommandBatch>& proposal() const { return proposal_; }
   bool is_proposal(const CommandBatch& batch) const;
 
   /// These throw if their argument is malformed.
-  void check_command(const Json& command) const { application_.check(command); }
+  void check_command(const Json& command) const {
+    if (application_.check) application_.check(command);
+  }
   void check(const Page& batches) const;
 
   /// Applies what is new in the segment. Does nothing if earlier pages are missing.
   void learn(const Segment& segment);
-  std::function<void()> on_batch;  ///< called for each new batch
 
   bool is_applied(const CommandBatch& batch) const;
   bool is_applied(const Page& batches) const;
@@ -54,6 +61,8 @@ class StateMachine {
 
   /// Returns the applied log from this page on or, if that is no longer in memory, the open page.
   Segment applied_since(std::int64_t page) const;
+  /// Forgets the oldest pages until the rest have at most this size.
+  void trim_recent_pages(std::size_t max_bytes);
 
   /// Returns a LogSnapshot.
   Json save();
@@ -67,13 +76,14 @@ class StateMachine {
 
  private:
   void apply(const CommandBatch& batch);
+  Outcome run(const Json& command);
   void close_page();
 
   const Application application_;
   const std::string session_;
   Sessions sessions_;
   std::optional<CommandBatch> proposal_;
-  std::function<void(const Results&)> on_applied_;
+  std::function<void(const Outcomes&)> on_applied_;
 
   Segment open_;                    ///< one page, as far as it is applied
   std::deque<std::string> recent_;  ///< the pages before it, as text, which takes far less memory

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tests/eddy/check/text.hpp"
+#include "tests/exponential.hpp"
 
 namespace eddy {
 
@@ -19,7 +20,7 @@ struct Latency {
   Time draw(Random& random) const {
     if (distribution == Distribution::uniform) return random.between(Time(0), 2 * mean);
     if (distribution == Distribution::constant) return mean;
-    return Time(static_cast<Time::rep>(random.exponential() * static_cast<double>(mean.count())));
+    return Time(static_cast<Time::rep>(exponential(random) * static_cast<double>(mean.count())));
   }
 };
 

@@ -17,14 +17,10 @@ add_custom_command(OUTPUT ${instrumented}
 add_custom_target(instrumented DEPENDS ${instrumented})
 
 # The whole library, so that the linker takes nothing from the originals. Headers have mutants too.
-set(library ${PROJECT_SOURCE_DIR}/common/glomers)
-set(engines ${root}/common/glomers/replication)
-add_library(mutant_library STATIC ${root}/common/glomers/node.cpp ${engines}/link.cpp
-  ${engines}/replica.cpp ${engines}/send_policy.cpp ${engines}/shared_log.cpp
-  ${library}/shared_log/log_format.cpp
-  ${library}/body.cpp ${library}/json.cpp ${library}/message.cpp ${library}/options.cpp
-  ${library}/lockstep.cpp ${library}/runtime.cpp ${library}/services.cpp ../examples/raft/storage.cpp
-  ${root}/tests/eddy/examples/raft/raft.cpp ${root}/tests/eddy/examples/raft/replicated_state.cpp)
+file(GLOB_RECURSE library CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/common/*.cpp)
+list(REMOVE_ITEM library ${sources})
+list(FILTER instrumented EXCLUDE REGEX "/echo.cpp$")
+add_library(mutant_library STATIC ${library} ${instrumented} ../examples/raft/storage.cpp)
 add_dependencies(mutant_library instrumented)
 target_include_directories(mutant_library BEFORE
   PUBLIC ${root}/common ${root} ${PROJECT_SOURCE_DIR}/common)
@@ -38,9 +34,7 @@ target_link_libraries(mutant_echo PRIVATE mutant_library)
 add_executable(mutant_lin_kv ../examples/lin_kv/main.cpp)
 target_link_libraries(mutant_lin_kv PRIVATE mutant_library)
 
-add_executable(eddy_mutants main.cpp catalogue.cpp ../../solutions.cpp
-  ${root}/kafka_log/kafka_log.cpp ${root}/kafka_log/durable_broker.cpp
-  ${root}/kafka_log/leaderless_broker.cpp)
+add_executable(eddy_mutants main.cpp catalogue.cpp ../../solutions.cpp)
 target_include_directories(eddy_mutants BEFORE PRIVATE ${root}/common ${root})
 target_link_libraries(eddy_mutants PRIVATE mutant_library eddy_cli)
 target_compile_definitions(eddy_mutants PRIVATE

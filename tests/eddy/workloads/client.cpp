@@ -2,8 +2,28 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 namespace eddy {
 namespace {
+
+/// The name of the code in Maelstrom's protocol.
+std::string error_name(glomers::ErrorCode code) {
+  using enum glomers::ErrorCode;
+  static const std::map<glomers::ErrorCode, std::string> names = {
+      {timeout, "timeout"},
+      {node_not_found, "node-not-found"},
+      {not_supported, "not-supported"},
+      {temporarily_unavailable, "temporarily-unavailable"},
+      {malformed_request, "malformed-request"},
+      {crash, "crash"},
+      {abort, "abort"},
+      {key_does_not_exist, "key-does-not-exist"},
+      {key_already_exists, "key-already-exists"},
+      {precondition_failed, "precondition-failed"},
+      {txn_conflict, "txn-conflict"}};
+  return names.contains(code) ? names.at(code) : fmt::format("error {}", static_cast<int>(code));
+}
 
 /// Completes an operation whose request got an error or no reply. The history records the error as
 /// [name, text] or "net-timeout".
@@ -13,7 +33,7 @@ Completion completion_of(const RpcResult& result, OnError on_error, const Json& 
                           (on_error == OnError::fail_if_definite && error.definite());
   const Json description = error.code == glomers::ErrorCode::timeout && !result.value
                                ? Json(net_timeout)
-                               : Json::array({glomers::to_string(error.code), error.what()});
+                               : Json::array({error_name(error.code), error.what()});
   return {has_failed ? OpType::fail : OpType::info, value, description};
 }
 

@@ -10,11 +10,11 @@ int main() {
   Node node;
   std::set<int> own;
   node.on("add", [&](const Message& request) {
-    own.insert(request.body.at("element").get<int>());
+    own.insert(read_field<int>(request.body, "element"));
     node.reply(request, {{"type", "add_ok"}});
   });
 
-  node.on("list", [&](const Message& request) {
+  node.on_peer("list", [&](const Message& request) {
     node.reply(request, {{"type", "list_ok"}, {"elements", own}});
   });
   node.on("read", [&](const Message& request) {

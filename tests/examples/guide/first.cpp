@@ -7,7 +7,7 @@ using namespace glomers;
 int main() {
   Node node;
   node.on("echo", [&](const Message& request) {
-    node.reply(request, {{"type", "echo_ok"}, {"echo", request.body.at("echo")}});
+    node.reply(request, {{"type", "echo_ok"}, {"echo", read_field(request.body, "echo")}});
   });
   return node.run();
 }

@@ -21,7 +21,7 @@ int main(int argc, char** argv) {
   Node node;
   std::set<int> elements;
   node.on("add", [&](const Message& request) {
-    elements.insert(request.body.at("element").get<int>());
+    elements.insert(read_field<int>(request.body, "element"));
     node.reply(request, {{"type", "add_ok"}});
   });
   node.on("read", [&](const Message& request) {
@@ -33,7 +33,7 @@ int main(int argc, char** argv) {
       for (const std::string& peer : node.peers()) node.send(peer, to_body(Gossip{elements}));
     });
   });
-  node.on<Gossip>([&](const Message&, const Gossip& gossip) {
+  node.on_peer<Gossip>([&](const Message&, const Gossip& gossip) {
     elements.insert(gossip.elements.begin(), gossip.elements.end());
   });
   return node.run();

@@ -13,7 +13,7 @@ int main() {
                        .load = [&](const Json& snapshot) { snapshot.get_to(sum); }});
 
   node.on("add", [&](const Message& request) {
-    log.submit(request.body.at("delta"), [&, request](const Json& /* new sum */) {
+    log.submit(read_field(request.body, "delta"), [&, request](const Json& /* new sum */) {
       node.reply(request, {{"type", "add_ok"}});
     });
   });

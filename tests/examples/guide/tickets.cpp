@@ -10,7 +10,7 @@ void generate(Node& node, const Message& request) {
     const auto on_cas = [&node, request, id](const RpcResult& result) {
       // Another request may have taken this number.
       if (result.failed_with(ErrorCode::precondition_failed)) return generate(node, request);
-      result.get();  // throws any other error, which becomes the reply
+      result.get();  // throws after any other error, and the client gets an error too
       node.reply(request, {{"type", "generate_ok"}, {"id", id}});
     };
     lin_kv(node).cas("last", last.get(), id, IfMissing::create, on_cas);

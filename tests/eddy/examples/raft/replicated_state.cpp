@@ -21,14 +21,14 @@ ReplicatedState::ReplicatedState(Node& node, Time timeout, Execute execute)
   node_.on("order", [this](const Message& order) { propose(order); });
   const auto receive = [this](const Message& message, const auto& body) {
     const auto from = std::find(node_.ids().begin(), node_.ids().end(), message.src);
-    if (!raft_ || from == node_.ids().end()) return;
+    if (!raft_) return;
     raft_->receive(static_cast<ServerId>(from - node_.ids().begin()), body, node_.now());
     act();
   };
-  node_.on<RequestVote>(receive);
-  node_.on<Vote>(receive);
-  node_.on<AppendEntries>(receive);
-  node_.on<Appended>(receive);
+  node_.on_peer<RequestVote>(receive);
+  node_.on_peer<Vote>(receive);
+  node_.on_peer<AppendEntries>(receive);
+  node_.on_peer<Appended>(receive);
 }
 
 void ReplicatedState::start(const std::vector<Json>& records) {

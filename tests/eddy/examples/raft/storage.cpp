@@ -7,7 +7,8 @@ namespace raft {
 namespace {
 
 /// Retries are safe because each key is written only once.
-constexpr RetryPolicy until_reply = {.attempts = RetryPolicy::unlimited, .timeout = 250ms};
+constexpr RetryPolicy until_reply = {
+    .attempts = RetryPolicy::unlimited, .timeout = 250ms, .max_timeout = 250ms};
 
 /// Few enough for lin-kv to reply within that timeout.
 constexpr std::size_t max_parallel_reads = 128;

@@ -168,9 +168,6 @@ TEST_CASE("promises of g_counter") {
 TEST_CASE("promises of kafka_log") {
   check_survives("kafka", {}, CrashTolerance::durable);
 }
-TEST_CASE("promises of kafka_log --acks local") {
-  check_survives("kafka", {"--acks", "local"}, CrashTolerance::none);
-}
 TEST_CASE("promises of txn_rw_register") {
   check_survives("txn-rw-register", {}, CrashTolerance::survivors);
 }
@@ -189,10 +186,6 @@ TEST_CASE("durable nodes lose nothing if lin-kv is slow, refuses requests or los
 TEST_CASE("nodes that are not durable converge after kills, but lose operations", "[.slow]") {
   using Kinds = std::set<std::string>;
   CHECK(anomalies_after_kills("broadcast") == Kinds{"lost"});
-  // The offsets of lost messages are given out again.
-  CHECK(
-      anomalies_after_kills("kafka", {"--acks", "local"}) ==
-      Kinds{"inconsistent-offsets", "int-poll-skip", "lost-write", "nonmonotonic-send", "unseen"});
   CHECK(anomalies_after_kills("txn-rw-register") == Kinds{"causality"});
 }
 
@@ -215,9 +208,15 @@ TEST_CASE("operations succeed again soon after any fault", "[.slow]") {
 }
 
 TEST_CASE("broadcast meets the limits of 3d and 3e, also on a busy machine", "[.slow]") {
-  check_efficiency(efficient_broadcast(0, {}), 400, 600, 1.1);
+  check_efficiency(efficient_broadcast(0, {}), 400, 600, 1.5);
   check_efficiency(efficient_broadcast(100, {}), 400, 600, 3);
   check_efficiency(efficient_broadcast(0, {"--within-ms", "1800"}), 1000, 2000, 0.39);
+}
+
+TEST_CASE("broadcast meets the limits of 3d on every seed if timers are 50 ms late", "[.slow]") {
+  TestOptions options = efficient_broadcast(50, {});
+  for (options.seed = 1; options.seed <= 20; ++options.seed)
+    check_efficiency(options, 400, 600, 3.2);
 }
 
 TEST_CASE("nodes on a busy machine do not make it busier") {

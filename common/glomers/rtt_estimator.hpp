@@ -1,0 +1,34 @@
+#pragma once
+
+#include <algorithm>
+#include <utility>
+
+#include "glomers/time.hpp"
+namespace glomers {
+
+/// Estimates a round-trip time and its variation as TCP does (RFC 6298), but starts from a small
+/// variation, and leaves the bounds of a timeout to the caller.
+class RttEstimator {
+ public:
+  void add(Time sample) {
+    // Clock drift can make a sample negative, and a paused process can make it huge.
+    sample = std::clamp<Time>(sample, 0s, 2 * srtt_ + 1s);
+    if (std::exchange(is_first_, false)) srtt_ = sample;
+    rttvar_ += (std::chrono::abs(sample - srtt_) - rttvar_) / 4;
+    srtt_ += (sample - srtt_) / 8;
+  }
+
+  Time srtt() const { return srtt_; }
+  /// The constant covers two timestamps that are rounded to milliseconds.
+  Time margin() const { return 4 * rttvar_ + 2ms; }
+  /// The retransmission timeout: few round trips take longer.
+  Time rto() const { return srtt_ + margin(); }
+
+ private:
+  bool is_first_ = true;
+  // Until the first sample: the slowest network in the challenges, on a machine that is a bit busy.
+  Time srtt_ = 200ms;
+  Time rttvar_ = 10ms;
+};
+
+}  // namespace glomers

@@ -1,0 +1,131 @@
+#pragma once
+
+// Challenge 5: append-only logs by key.
+
+#include <algorithm>
+
+#include "glomers/shared_log/shared_log.hpp"
+
+namespace glomers {
+
+/// A state machine on a SharedLog. A command is [key, message] for a send, or an object of offsets
+/// for a commit. The offset of a message is the number of earlier messages with its key.
+class KafkaLog {
+ public:
+  /// A poll ends with the message that reaches this size, so it returns at least one.
+  static constexpr std::size_t max_poll_bytes = max_value_bytes;
+
+  KafkaLog(Node& node, Time linger)
+      : node_(node),
+        log_(node, {.apply = [this](const Json& command) { return apply(command); },
+                    .check = check,
+                    .save = [this] { return save(); },
+                    .load = [this](const Json& snapshot) { load(snapshot); },
+                    .linger = linger}) {
+    node.on("send", [this](const Message& request) { send(request); });
+    node.on("poll", [this](const Message& request) { poll(request); });
+    node.on("commit_offsets", [this](const Message& request) { commit(request); });
+    node.on("list_committed_offsets", [this](const Message& request) { list_committed(request); });
+  }
+
+ private:
+  using Offset = std::int64_t;
+  using Offsets = std::map<std::string, Offset>;              ///< by key
+  using Messages = std::map<std::string, std::vector<Json>>;  ///< by key and offset
+
+  // Requests.
+
+  void send(const Message& request) {
+    const auto key = read_field<std::string>(request.body, "key");
+    const Json msg = read_field(request.body, "msg");
+    log_.submit(Json::array({key, msg}), [this, request](const Json& offset) {
+      node_.reply(request, {{"type", "send_ok"}, {"offset", offset}});
+    });
+  }
+
+  void poll(const Message& request) {
+    const auto offsets = read_field<Offsets>(request.body, "offsets");
+    const auto reply = [this, request, offsets] {
+      node_.reply(request, {{"type", "poll_ok"}, {"msgs", messages_from(offsets)}});
+    };
+    // Consumers without keys are common, and their polls need no recent state.
+    offsets.empty() ? reply() : log_.read(reply);
+  }
+
+  void commit(const Message& request) {
+    auto offsets = read_field<Offsets>(request.body, "offsets");
+    check(offsets);
+    std::erase_if(offsets, [this](const auto& it) { return is_committed(it.first, it.second); });
+    const auto reply = [this, request](const Json&) {
+      node_.reply(request, {{"type", "commit_offsets_ok"}});
+    };
+    offsets.empty() ? reply({}) : log_.submit(offsets, reply);
+  }
+
+  /// Submits an empty commit. Once that is applied, so is every commit that was acknowledged
+  /// before.
+  void list_committed(const Message& request) {
+    const auto keys = read_field<std::vector<std::string>>(request.body, "keys");
+    log_.submit(Offsets(), [this, request, keys](const Json&) {
+      Offsets offsets;
+      for (const std::string& key : keys)
+        if (committed_.contains(key)) offsets[key] = committed_[key];
+      node_.reply(request, {{"type", "list_committed_offsets_ok"}, {"offsets", offsets}});
+    });
+  }
+
+  /// Omits the keys that have no new messages, as Maelstrom's checker expects.
+  Json messages_from(const Offsets& offsets) const {
+    Json polled = Json::object();
+    std::size_t bytes = 0;
+    for (const auto& [key, first] : offsets) {
+      if (!messages_.contains(key)) continue;
+      const std::vector<Json>& log = messages_.at(key);
+      for (Offset offset = std::max<Offset>(first, 0); offset < std::ssize(log); ++offset) {
+        bytes += to_text(polled[key].emplace_back(Json{offset, log[offset]})).size();
+        if (bytes >= max_poll_bytes) return polled;
+      }
+    }
+    return polled;
+  }
+
+  // The state machine.
+
+  static void check(const Json& command) {
+    if (command.is_object()) {
+      for (const auto& [key, offset] : command.items()) read_uint53(offset, "offsets." + key);
+    } else if (!command.is_array() || command.size() != 2 || !command[0].is_string()) {
+      throw_type_error("command", "[key, message] or an object of offsets", command);
+    }
+  }
+
+  Json apply(const Json& command) {
+    if (command.is_array()) {
+      std::vector<Json>& log = messages_[command[0]];
+      log.push_back(command[1]);
+      return log.size() - 1;
+    }
+    for (const auto& [key, offset] : command.items())
+      if (!is_committed(key, offset)) committed_[key] = offset;
+    return nullptr;
+  }
+
+  bool is_committed(const std::string& key, Offset offset) const {
+    return committed_.contains(key) && committed_.at(key) >= offset;
+  }
+
+  Json save() const { return {{"messages", messages_}, {"committed", committed_}}; }
+
+  void load(const Json& snapshot) {
+    auto messages = read_field<Messages>(snapshot, "messages");
+    committed_ = read_field<Offsets>(snapshot, "committed");
+    messages_ = std::move(messages);
+  }
+
+  Node& node_;
+  Messages messages_;
+  Offsets committed_;
+  SharedLog log_;
+};
+
+}  // namespace glomers

@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""charts.py: redraws the charts on the challenges' pages, from tests in eddy's virtual time, and prints
+their points. Needs gnuplot."""
+import argparse
+import shutil
+import subprocess
+import sys
+
+from compare import MODES, ROOT, Cell, measure
+
+# No background, and colours that have enough contrast on both white and black.
+CHART_STYLE = """
+set terminal svg size 760,320 dynamic font "sans-serif,14" noenhanced
+set linetype 1 linecolor "#d9730d" linewidth 2.5 pointtype 5 pointsize 0.5
+set linetype 2 linecolor "#2f81f7" linewidth 2.5 pointtype 7 pointsize 0.5
+set linetype 3 linecolor "#2ea043" linewidth 2.5 pointtype 9 pointsize 0.6
+grey = "#7d8590"
+set border 3 linecolor rgb grey
+set tics nomirror textcolor rgb grey
+set grid ytics linetype 1 linewidth 0.3 linecolor rgb grey
+set key textcolor rgb grey
+set xlabel textcolor rgb grey
+set ylabel textcolor rgb grey
+set yrange [0:*]
+set multiplot layout 1,2
+"""
+
+# The pages link to the sources. A label, messages per operation, and the figure for each panel.
+PUBLISHED_BROADCASTS = [("A", 11.79, 84, 105), ("B", 23.38, 181, 207), ("C", 7.75, 333, 533),
+                        ("D", 11.99, 386, 505), ("E", 1.99, 339, 678), ("F", 1.92, 764, 1087)]
+PUBLISHED_LOGS = [("A", 3.17, None, 0), ("B", 5.25, None, 0)]
+
+
+def plot(series):
+    """Returns gnuplot's commands for a panel. Each series is a style, and rows of data."""
+    series = [(style, rows) for style, rows in series if rows]
+    data = "".join("".join(" ".join(map(str, row)) + "\n" for row in rows) + "e\n" for _, rows in series)
+    return "plot " + ", ".join(f'"-" {style}' for style, _ in series) + "\n" + data
+
+
+def draw(path, script):
+    print(path, script, sep="\n", flush=True)
+    svg = subprocess.run(["gnuplot"], input=CHART_STYLE + script, stdout=subprocess.PIPE, text=True, check=True)
+    (ROOT / path).write_text(svg.stdout)
+
+
+def draw_cost(challenge, mode):
+    """Plots messages and bytes against the cluster's size."""
+    sizes = [2, 3, 5, 9, 13, 19, 25]
+    results = {name: [measure(ROOT / "build", program, Cell(100, "none", nodes, 10, 1)) for nodes in sizes]
+               for name, program in [("simple", mode.baseline), ("optimized", mode.optimized)]}
+    script = 'set xlabel "nodes"; set xrange [0:26]; set key above\n'
+    for unit in "messages", "bytes":
+        script += f'set ylabel "{unit} per operation"\n' + plot(
+            (f'with linespoints title "{name}"', [(n, row[f"{unit}_per_op"]) for n, row in zip(sizes, rows)])
+            for name, rows in results.items())
+    draw(f"{challenge}/cost.svg", script)
+
+
+def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_range):
+    """Plots messages against the figure of each panel, as the node's option varies."""
+    def point(label, program):
+        figures = measure(ROOT / "build", program, cell)
+        return label, figures["messages_per_op"], *(figures[figure] for figure in panels)
+
+    simple = [point("", mode.baseline)]
+    ours = [point(value, mode.optimized._replace(command=f"{mode.optimized.command} {option} {value}"))
+            for value in values]
+    script = (f'set yrange {y_range}; set logscale y; set ytics (0.3, 0.5, 1, 2, 5, 10, 20); set key top right\n'
+              'set ylabel "messages per operation"; set offsets graph 0.05, graph 0.12; set autoscale xfix\n')
+    for column, title in enumerate(panels.values(), 2):
+        def rows(points):
+            return [(each[column], each[1], each[0]) for each in points if each[column] is not None]
+        script += f'set xlabel "{title}"\n' + plot([
+            ('with points title "simple"', rows(simple)),
+            (f'with linespoints title "{option}"', rows(ours)),
+            ('with points title "published"', rows(published)),
+            ('with labels left offset 0.5,0.3 font ",11" textcolor rgb grey notitle', rows(ours + published))])
+    draw(f"{challenge}/latency.svg", script)
+
+
+def main():
+    argparse.ArgumentParser(description=__doc__).parse_args()
+    if not shutil.which("gnuplot"):
+        sys.exit("charts: this needs gnuplot. Run: scripts/setup.sh gnuplot-nox")
+    if subprocess.run([ROOT / "scripts/build.sh", "eddy", "challenges", "simple_solutions"]).returncode:
+        sys.exit("charts: the build failed")
+    draw_trade_off("broadcast", MODES["broadcast"], Cell(100, "none", 25, 100, 1, "1n"),
+                   "--within-ms", [250, 300, 450, 600, 1000, 1800],
+                   {"stable_p50_ms": "median latency (ms)", "staleness_ms": "maximum latency (ms)"},
+                   PUBLISHED_BROADCASTS, "[0.25:32]")
+    draw_trade_off("kafka_log", MODES["kafka"], Cell(1000, "none", 2, 0, 1), "--linger-ms", [0, 1, 2, 4, 8],
+                   {"write_p50_ms": "median latency of a send (ms)", "staleness_ms": "worst lag of a poll (ms)"},
+                   PUBLISHED_LOGS, "[0.5:8]")
+    for challenge, mode in [("broadcast", "broadcast"), ("g_counter", "counter"), ("kafka_log", "kafka"),
+                            ("txn_rw_register", "txn")]:
+        draw_cost(challenge, MODES[mode])
+
+
+if __name__ == "__main__":
+    main()
