@@ -52,7 +52,7 @@ class Registers {
       if (operation[0] == "w")
         value = &operation[2];
       else
-        bytes += to_text(value ? *value : read(operation[1])).size();
+        bytes += footprint(value ? *value : read(operation[1]));
       if (bytes > max_read_bytes)
         throw RpcError(ErrorCode::abort, "the reads exceed the limit of " +
                                              std::to_string(max_read_bytes) + " bytes");

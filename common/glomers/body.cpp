@@ -20,9 +20,10 @@ std::int64_t read_uint53(const Json& json, const std::string& field) {
 }
 
 void check_size(const Json& json, const std::string& name) {
-  if (to_text(json).size() <= max_value_bytes) return;
-  throw RpcError(ErrorCode::malformed_request,
-                 name + " exceeds the limit of " + std::to_string(max_value_bytes) + " bytes");
+  if (footprint(json) <= max_value_bytes) return;
+  throw RpcError(
+      ErrorCode::malformed_request,
+      name + " exceeds the limit of " + std::to_string(max_value_bytes) + " bytes in memory");
 }
 
 void read_value(const Json& json, const std::string&, Json& out) {

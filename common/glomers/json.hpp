@@ -11,7 +11,10 @@ using Json = nlohmann::json;
 /// become U+FFFD.
 std::string to_text(const Json& json);
 
-/// The first 100 bytes of that, for error messages.
+/// Roughly the bytes of memory that the value takes, which may be thirty times those of its text.
+std::size_t footprint(const Json& json);
+
+/// The first 100 bytes of the text, for error messages.
 std::string truncated(const Json& json);
 
 }  // namespace glomers

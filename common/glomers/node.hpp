@@ -53,8 +53,9 @@ struct RetryPolicy {
 /// takes out the messages to send. A unit test can take its place.
 ///
 /// A handler may throw, and so may a callback that it passes to rpc(). The node then logs the
-/// exception and replies to the request with an error: with RpcError as it is, and with crash
-/// otherwise. Only InvariantError (ensure.hpp) terminates the node.
+/// exception and replies to the request: with an RpcError as it is, and with crash for any other
+/// exception, or for malformed-request in a callback. Only an InvariantError (ensure.hpp) or a lack
+/// of memory terminates the node.
 ///
 /// A callback may run after the handler has returned, so it must capture the request by value.
 class Node {

@@ -95,6 +95,12 @@ TEST_CASE("lost messages do not lengthen the timeouts") {
   CHECK(c.run({.sends = 1500, .interval = 100ms}).succeeded > 0.93 * 1500);
 }
 
+TEST_CASE("followers leave a leader that is far from lin-kv, and do not keep returning") {
+  LoadedCluster c(25, 1ms);
+  c.set_latency([](const Message& m) { return m.src == "n0" && m.dest == "lin-kv" ? 400ms : 1ms; });
+  CHECK(c.run({.sends = 600, .interval = 50ms}).messages_per_send < 15);
+}
+
 TEST_CASE("followers notice that the network has become faster, and replace a leader sooner") {
   LoadedCluster c(5, 200ms);
   c.run({});

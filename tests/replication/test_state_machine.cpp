@@ -1,4 +1,3 @@
-#include "glomers/ensure.hpp"
 #include "glomers/shared_log/state_machine.hpp"
 #include "tests/catch.hpp"
 
@@ -67,8 +66,8 @@ TEST_CASE("recent pages are available until they are trimmed") {
   CHECK(Json(m.applied_since(0)) == Json(whole_log.from_page(2)));
 }
 
-TEST_CASE("a node that runs out of memory in a command stops, and does not diverge") {
+TEST_CASE("a lack of memory is not the outcome of a command, as other nodes may have enough") {
   const auto apply = [](const Json&) -> Json { throw std::bad_alloc(); };
   StateMachine m({apply, nullptr, [] { return 0; }, [](const Json&) {}}, "other");
-  CHECK_THROWS_AS(m.learn(whole_log), InvariantError);
+  CHECK_THROWS_AS(m.learn(whole_log), std::bad_alloc);
 }

@@ -10,10 +10,11 @@ namespace {
 constexpr std::size_t first_choices = 4;
 /// How long a probe, and the probed node's round, may take even on a fast network. The nodes thus
 /// keep their leader when it suddenly slows down.
-constexpr Time probe_timeout = 1s;
+constexpr Time min_probe_timeout = 1s;
 /// A leader may answer probes and still be too slow, for example if it is far from lin-kv. After
-/// this many failures in a row, a node appends by itself. A few are normal under contention.
+/// this many failures in a row, a node appends by itself, and avoids that leader for a while.
 constexpr int max_failed_forwards = 5;
+constexpr Time avoidance_time = 10s;
 /// How often a writer reads the mailbox: rarely on a fast network, and after each append on a slow
 /// one, where a node can afford few lost races.
 constexpr Time mailbox_interval = 333ms;
@@ -32,7 +33,7 @@ Appender::Appender(Node& node, LogStore& store, StateMachine& state, Time linger
   node.on_peer("forward", [this](const Message& request) { on_forward(request); });
   node.on_peer("probe", [this](const Message& request) {
     // A node whose round is overdue may be cut off from lin-kv, and must not attract followers.
-    if (round_started_at_ < node_.now() - std::max(probe_timeout, forward_timeout())) return;
+    if (round_started_at_ < node_.now() - probe_timeout()) return;
     node_.reply(request, {{"type", "probe_ok"}});
   });
 }
@@ -82,7 +83,8 @@ void Appender::seek_leader() {
 /// Follows the node if it answers. Only a lower index can replace a leader, so two nodes that reach
 /// each other never take turns, and forwards never go in circles.
 void Appender::probe(std::size_t index) {
-  if (index >= leader_ || !probed_.insert(index).second) return;
+  if (index >= leader_ || node_.now() < avoided_until_[index] || !probed_.insert(index).second)
+    return;
   const auto on_reply = [this, index](const RpcResult& reply) {
     probed_.erase(index);
     if (!reply.ok() || index >= leader_) return;
@@ -90,7 +92,7 @@ void Appender::probe(std::size_t index) {
     node_.log("the leader is now " + node_.ids()[index]);
     wake_();
   };
-  node_.rpc(node_.ids()[index], {{"type", "probe"}}, on_reply, {.timeout = probe_timeout});
+  node_.rpc(node_.ids()[index], {{"type", "probe"}}, on_reply, {.timeout = probe_timeout()});
 }
 
 void Appender::forward(const std::function<void()>& done) {
@@ -120,7 +122,10 @@ void Appender::forward(const std::function<void()>& done) {
 void Appender::on_forward_failed(const std::string& reason) {
   node_.log("suspects its leader: " + reason);
   const std::size_t previous_leader = std::exchange(leader_, node_.index());
-  if (++failed_forwards_ % max_failed_forwards == 0) return;
+  if (++failed_forwards_ >= max_failed_forwards) {
+    avoided_until_[previous_leader] = node_.now() + avoidance_time;
+    return;
+  }
   probe(previous_leader);  // it may just be slow
   seek_leader();
 }
@@ -151,6 +156,10 @@ void Appender::answer_forwards() {
 Time Appender::forward_timeout() const {
   return linger_ +
          std::min(timeout_slack + store_.rtt().rto() + 4 * store_.rtt().srtt(), max_log_timeout);
+}
+
+Time Appender::probe_timeout() const {
+  return std::max(min_probe_timeout, forward_timeout());
 }
 
 // Contention.

@@ -55,6 +55,7 @@ class Appender {
   void on_forward(const Message& request);
   void answer_forwards();
   Time forward_timeout() const;
+  Time probe_timeout() const;
 
   void on_race_won();
   void on_race_lost();
@@ -70,9 +71,10 @@ class Appender {
   std::map<std::string, CommandBatch> adopted_;  ///< the batches of other nodes, by session
   std::map<std::string, Forward> forwards_;      ///< by follower
 
-  std::size_t leader_ = 0;        ///< an index; this node's own if it has no leader
-  std::set<std::size_t> probed_;  ///< the nodes with an unanswered probe
-  int failed_forwards_ = 0;       ///< since the last one that succeeded
+  std::size_t leader_ = 0;                     ///< an index; this node's own if it has no leader
+  std::set<std::size_t> probed_;               ///< the nodes with an unanswered probe
+  int failed_forwards_ = 0;                    ///< since the last one that succeeded
+  std::map<std::size_t, Time> avoided_until_;  ///< by node
   Time sought_leader_at_ = long_ago;
 
   Time round_started_at_ = never;

@@ -12,8 +12,6 @@ constexpr Time max_staleness = 15ms;
 constexpr Time max_idle_time = 10s;
 /// A starting node reads the pages after the snapshot, so there should be few of them.
 constexpr std::size_t min_bytes_between_snapshots = 8 * page_bytes;
-/// A node that catches up reads this many pages at once, and this many times more in each step.
-constexpr std::int64_t read_ahead = 32;
 
 }  // namespace
 
@@ -27,14 +25,7 @@ SharedLog::SharedLog(Node& node, const Options& options)
 void SharedLog::submit(Json command, Done done) {
   check_size(command, "the command");
   state_.check_command(command);
-  commands_.push_back(std::move(command));
-  callbacks_.push_back(
-      [this, request = node_.current_request(), done = std::move(done)](const auto& outcome) {
-        node_.run_as_handler(request, [&] {
-          if (outcome.error) std::rethrow_exception(outcome.error);
-          done(outcome.result);
-        });
-      });
+  waiting_.push_back({std::move(command), node_.current_request(), std::move(done)});
   start_round();
 }
 
@@ -74,18 +65,27 @@ void SharedLog::run_round() {
 }
 
 void SharedLog::append() {
-  if (!state_.proposal() && (!commands_.empty() || !readers_.empty())) propose();
+  if (!state_.proposal() && (!waiting_.empty() || !readers_.empty())) propose();
   appender_.attempt([this] { catch_up(); });
 }
 
 /// All that is in the log now will precede the batch, so even an empty one serves the readers.
 void SharedLog::propose() {
-  const auto on_applied = [this, callbacks = std::exchange(callbacks_, {}),
-                           proposed_at = node_.now()](const StateMachine::Outcomes& outcomes) {
+  std::vector<Json> commands;
+  std::vector<Submission> submissions;
+  for (std::size_t bytes = 0; !waiting_.empty() && bytes < max_value_bytes; waiting_.pop_front()) {
+    bytes += footprint(commands.emplace_back(std::move(waiting_.front().command)));
+    submissions.push_back(std::move(waiting_.front()));
+  }
+  const auto on_applied = [this, submissions, proposed_at = node_.now()](const auto& outcomes) {
     up_to_date_at_ = std::max(up_to_date_at_, proposed_at);
-    for (std::size_t i = 0; i < outcomes.size(); ++i) callbacks[i](outcomes[i]);
+    for (std::size_t i = 0; i < outcomes.size(); ++i)
+      node_.run_as_handler(submissions[i].request, [&] {
+        if (outcomes[i].error) std::rethrow_exception(outcomes[i].error);
+        submissions[i].done(outcomes[i].result);
+      });
   };
-  state_.propose(std::exchange(commands_, {}), on_applied);
+  state_.propose(std::move(commands), on_applied);
 }
 
 void SharedLog::end_round() {
@@ -99,12 +99,12 @@ void SharedLog::end_round() {
 // Catching up.
 
 /// Applies the log up to the end of the store's tail, and ends the round.
-void SharedLog::catch_up() {
+void SharedLog::catch_up(bool may_use_snapshot, std::int64_t max_pages) {
   state_.learn(store_.tail());
   // Unless the node is this far behind, the snapshot may be older than its own state.
-  if (std::cmp_greater(missing_pages(), 2 * bytes_between_snapshots() / page_bytes))
-    return read_snapshot();
-  if (missing_pages() > 0) return read_pages(read_ahead);
+  const std::size_t far_behind = 2 * bytes_between_snapshots() / state_.last_page_bytes();
+  if (may_use_snapshot && std::cmp_greater(missing_pages(), far_behind)) return read_snapshot();
+  if (missing_pages() > 0) return read_pages(may_use_snapshot, max_pages);
   up_to_date_at_ = std::max(up_to_date_at_, store_.tail_seen_at());
   if (state_.last_writer() == node_.index() &&
       state_.bytes_since_snapshot() >= bytes_between_snapshots()) {
@@ -121,22 +121,22 @@ void SharedLog::read_snapshot() {
     try {
       if (state_.restore(snapshot.get()))
         node_.log("loaded the snapshot at page " + std::to_string(state_.open_page()));
+    } catch (const InvariantError&) {
+      throw;
     } catch (const std::exception& error) {
       node_.log(std::string("cannot use the snapshot: ") + error.what());
     }
-    read_pages(read_ahead);
+    catch_up(/*may_use_snapshot=*/false);
   });
 }
 
-void SharedLog::read_pages(std::int64_t max_count) {
-  if (missing_pages() <= 0) return catch_up();
-  const auto on_read = [this, max_count](const Segment& pages) {
-    const bool had_proposal = state_.proposal().has_value();
+void SharedLog::read_pages(bool may_use_snapshot, std::int64_t max_pages) {
+  const auto on_read = [=, this](const Segment& pages) {
+    const bool had_proposal = state_.proposal().has_value();  // it may have ruled out the snapshot
     state_.learn(pages);
-    if (had_proposal && !state_.proposal()) return catch_up();  // the snapshot is now usable
-    read_pages(max_count * read_ahead);
+    catch_up(may_use_snapshot || (had_proposal && !state_.proposal()), max_pages * read_ahead);
   };
-  store_.read_pages(state_.open_page(), std::min(missing_pages(), max_count), on_read);
+  store_.read_pages(state_.open_page(), std::min(missing_pages(), max_pages), on_read);
 }
 
 /// The log grows by the size of a snapshot before the next, so snapshots cost about as many bytes

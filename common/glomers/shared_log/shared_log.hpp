@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <vector>
@@ -17,7 +18,7 @@ class SharedLog {
  public:
   struct Options {
     /// Runs a command, on every node, and returns its result. Must be deterministic. An
-    /// exception becomes the reply to the request that submitted the command.
+    /// exception becomes the reply to the request that submitted the command, and undoes nothing.
     std::function<Json(const Json& command)> apply;
     /// Optional. Throws for a malformed command, which keeps it out of the log.
     std::function<void(const Json& command)> check = nullptr;
@@ -46,16 +47,25 @@ class SharedLog {
   void read(std::function<void()> done);
 
  private:
+  /// A node that catches up reads this many pages at once, and this many times more in each step.
+  static constexpr std::int64_t read_ahead = 32;
+
+  struct Submission {
+    Json command;
+    Node::Request request;
+    Done done;
+  };
+
   void start_round();
   void run_round();
   void append();
   void propose();
   void end_round();
-  bool has_commands() const { return !commands_.empty() || appender_.has_batches(); }
+  bool has_commands() const { return !waiting_.empty() || appender_.has_batches(); }
 
-  void catch_up();
+  void catch_up(bool may_use_snapshot = true, std::int64_t max_pages = read_ahead);
   void read_snapshot();
-  void read_pages(std::int64_t max_count);
+  void read_pages(bool may_use_snapshot, std::int64_t max_pages);
   std::int64_t missing_pages() const { return store_.tail().first_page - state_.open_page(); }
   std::size_t bytes_between_snapshots() const;
 
@@ -64,8 +74,7 @@ class SharedLog {
   LogStore store_;
   Appender appender_;
 
-  std::vector<Json> commands_;  ///< for the next proposal
-  std::vector<std::function<void(const StateMachine::Outcome&)>> callbacks_;  ///< one per command
+  std::deque<Submission> waiting_;                      ///< for a proposal
   std::multimap<Time, std::function<void()>> readers_;  ///< by the oldest state that they accept
   Time up_to_date_at_ = long_ago;                       ///< all that the log had by then is applied
   Time round_ended_at_ = long_ago;

@@ -72,7 +72,7 @@ StateMachine::Outcome StateMachine::run(const Json& command) {
   } catch (const InvariantError&) {
     throw;
   } catch (const std::bad_alloc&) {
-    throw InvariantError("S1: all nodes apply a command alike", "out of memory in a command");
+    throw;
   } catch (...) {
     return {nullptr, std::current_exception()};
   }
@@ -93,8 +93,9 @@ bool StateMachine::is_applied(const Page& batches) const {
 
 void StateMachine::close_page() {
   recent_.push_back(to_text(std::exchange(open_.pages.back(), {})));
-  recent_bytes_ += recent_.back().size();
-  bytes_since_snapshot_ += recent_.back().size();
+  last_page_bytes_ = recent_.back().size();
+  recent_bytes_ += last_page_bytes_;
+  bytes_since_snapshot_ += last_page_bytes_;
   ++open_.first_page;
 }
 

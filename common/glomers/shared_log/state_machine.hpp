@@ -71,6 +71,7 @@ class StateMachine {
   /// includes the proposal, whose results it lacks. Throws what Application::load throws.
   bool restore(const LogSnapshot& snapshot);
 
+  std::size_t last_page_bytes() const { return last_page_bytes_; }
   std::size_t snapshot_bytes() const { return snapshot_bytes_; }  ///< of the last one seen
   std::size_t bytes_since_snapshot() const { return bytes_since_snapshot_; }
 
@@ -88,6 +89,7 @@ class StateMachine {
   Segment open_;                    ///< one page, as far as it is applied
   std::deque<std::string> recent_;  ///< the pages before it, as text, which takes far less memory
   std::size_t recent_bytes_ = 0;
+  std::size_t last_page_bytes_ = page_bytes;
   std::size_t snapshot_bytes_ = 0;
   std::size_t bytes_since_snapshot_ = 0;
 };
