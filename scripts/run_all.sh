@@ -27,8 +27,11 @@ command=("$root/build/eddy" suite)
 for argument in "$@"; do
   [[ $argument == --simple ]] || command+=("$argument")
 done
-if has_option --simulate && ! has_option --lockstep && ! has_option --program && ! has_option --bin-dir; then
-  command+=(--lockstep) # only this project's nodes are known to support it
+# This project's nodes support lockstep, and promise more than the challenges ask.
+if { has_option --lockstep || has_option --simulate; } && ! has_option --program && ! has_option --bin-dir; then
+  promises=(--quiescent --crash-tolerance survivors)
+  ! has_option --simple || promises=(--crash-tolerance none)
+  command=("${command[@]:0:2}" --lockstep "${promises[@]}" "${command[@]:2}")
 fi
 if has_option --simple; then
   targets=(eddy echo unique_ids simple_solutions)
