@@ -128,6 +128,7 @@ class Node {
   const std::vector<std::string>& ids() const { return ids_; }  ///< of all nodes of the cluster
   std::vector<std::string> peers() const;                       ///< ids() without this node
   std::size_t index() const { return index_; }                  ///< this node's position in ids()
+  bool is_node(const std::string& id) const;                    ///< as opposed to a client
 
   Time now() const { return now_; }
   Time wall_clock() const { return now_ + options_.wall_clock_offset; }  ///< since 1970
@@ -186,7 +187,6 @@ class Node {
   };
 
   bool initialized() const { return !id_.empty(); }
-  bool is_node(const std::string& id) const;  ///< as opposed to a client
   void set_time(Time now);
   void handle(const Message& message);
   void handle_init(const Message& message);

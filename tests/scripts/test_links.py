@@ -35,9 +35,9 @@ for document in documents:
     for link in re.findall(r"\]\(([^) ]+)\)", prose_of(document)):
         if not re.match("[a-z]+:", link) and not link.endswith("/releases/latest") and is_dead(document, link):
             dead.append(f"{document}: {link}")
-for name in "ARCHITECTURE.md", "CONTRIBUTING.md":
-    for path in re.findall(r"`([\w./-]*/[\w./-]*)`", prose_of(root / name)):
+for name in [document for document in documents if document.stem in ("ARCHITECTURE", "CONTRIBUTING")]:
+    for path in re.findall(r"`([\w./-]*/[\w./-]*)`", prose_of(name)):
         # Names in capitals are placeholders.
-        if not re.search("[A-Z]{3}|^build/|^/", path) and is_dead(root / name, path):
+        if not re.search("[A-Z]{3}|^build/|^/", path) and is_dead(root / "README.md", path):
             dead.append(f"{name}: {path}")
 sys.exit("\n".join(dead) or 0)
