@@ -33,10 +33,3 @@ fuzz 100 kafka durable ,kill,crash-stop --quiescent --bin build/kafka_log/simple
 fuzz 100 txn-rw-register none '' --quiescent --consistency-models read-committed \
   --bin build/txn_rw_register/simple_txn_rw_register
 fuzz 100 lin-kv durable ,kill --bin build/tests/eddy/examples/lin_kv
-# Partitions alone allow the strictest check of how soon values must be visible.
-for workload in broadcast g-counter kafka txn-rw-register; do
-  for nodes in 3 5 7; do
-    build/eddy test --lockstep --quiescent --strict --seed "$seed" --seeds 30 -w "$workload" --node-count "$nodes" --nemesis partition \
-      --concurrency 20n --rate 20 --time-limit 20 --latency 50 --latency-dist exponential --consistency-models causal
-  done
-done

@@ -239,3 +239,17 @@ TEST_CASE("under steady load writes become visible in time", "[.slow]") {
     }
   }
 }
+
+TEST_CASE("during partitions, writes become visible in time where links remain", "[.slow]") {
+  for (const char* workload : {"broadcast", "g-counter", "kafka", "txn-rw-register"}) {
+    for (const int nodes : {3, 5, 7}) {
+      TestOptions options = solution_test(workload, "partition");
+      options.node_count = nodes;
+      options.rate = 20;
+      options.time_limit_s = 20;
+      options.latency_ms = 50;
+      options.nemesis_interval_s = 10;
+      check_passes(options, 30);
+    }
+  }
+}
