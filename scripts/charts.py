@@ -18,7 +18,7 @@ grey = "#7d8590"
 set border 3 linecolor rgb grey
 set tics nomirror textcolor rgb grey
 set grid ytics linetype 1 linewidth 0.3 linecolor rgb grey
-set key textcolor rgb grey
+set key above samplen 1 font ",11" textcolor rgb grey
 set xlabel textcolor rgb grey
 set ylabel textcolor rgb grey
 set yrange [0:*]
@@ -49,7 +49,7 @@ def draw_cost(challenge, mode):
     sizes = [2, 3, 5, 9, 13, 19, 25]
     results = {name: [measure(ROOT / "build", program, Cell(100, "none", nodes, 10, 1)) for nodes in sizes]
                for name, program in [("simple", mode.baseline), ("optimized", mode.optimized)]}
-    script = 'set xlabel "nodes"; set xrange [0:26]; set key above\n'
+    script = 'set xlabel "nodes"; set xrange [0:26]\n'
     for unit in "messages", "bytes":
         script += f'set ylabel "{unit} per operation"\n' + plot(
             (f'with linespoints title "{name}"', [(n, row[f"{unit}_per_op"]) for n, row in zip(sizes, rows)])
@@ -58,7 +58,8 @@ def draw_cost(challenge, mode):
 
 
 def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_range):
-    """Plots messages against the figure of each panel, as the node's option varies."""
+    """Plots messages against the figure of each panel, as the node's option varies.
+    `panels` has the title and the step of each figure's axis."""
     def point(label, program):
         figures = measure(ROOT / "build", program, cell)
         return label, figures["messages_per_op"], *(figures[figure] for figure in panels)
@@ -66,12 +67,12 @@ def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_r
     simple = [point("", mode.baseline)]
     ours = [point(value, mode.optimized._replace(command=f"{mode.optimized.command} {option} {value}"))
             for value in values]
-    script = (f'set yrange {y_range}; set logscale y; set ytics (0.3, 0.5, 1, 2, 5, 10, 20); set key top right\n'
+    script = (f'set yrange {y_range}; set logscale y; set ytics (0.3, 0.5, 1, 2, 5, 10, 20)\n'
               'set ylabel "messages per operation"; set offsets graph 0.05, graph 0.12; set autoscale xfix\n')
-    for column, title in enumerate(panels.values(), 2):
+    for column, (title, step) in enumerate(panels.values(), 2):
         def rows(points):
             return [(each[column], each[1], each[0]) for each in points if each[column] is not None]
-        script += f'set xlabel "{title}"\n' + plot([
+        script += f'set xlabel "{title}"; set xtics {step}\n' + plot([
             ('with points title "simple"', rows(simple)),
             (f'with linespoints title "{option}"', rows(ours)),
             ('with points title "published"', rows(published)),
@@ -87,10 +88,11 @@ def main():
         sys.exit("charts: the build failed")
     draw_trade_off("broadcast", MODES["broadcast"], Cell(100, "none", 25, 100, 1, "1n"),
                    "--within-ms", [250, 300, 450, 600, 1000, 1800],
-                   {"stable_p50_ms": "median latency (ms)", "staleness_ms": "maximum latency (ms)"},
+                   {"stable_p50_ms": ("median latency (ms)", 200), "staleness_ms": ("maximum latency (ms)", 500)},
                    PUBLISHED_BROADCASTS, "[0.25:32]")
-    draw_trade_off("kafka_log", MODES["kafka"], Cell(1000, "none", 2, 0, 1), "--linger-ms", [0, 1, 2, 4, 8],
-                   {"write_p50_ms": "median latency of a send (ms)", "staleness_ms": "worst lag of a poll (ms)"},
+    draw_trade_off("kafka_log", MODES["kafka"], Cell(1000, "none", 2, 0, 1), "--linger-ms", [0, 2, 3, 4, 8],
+                   {"write_p50_ms": ("median latency of a send (ms)", 2),
+                    "staleness_ms": ("worst lag of a poll (ms)", 5)},
                    PUBLISHED_LOGS, "[0.5:8]")
     for challenge, mode in [("broadcast", "broadcast"), ("g_counter", "counter"), ("kafka_log", "kafka"),
                             ("txn_rw_register", "txn")]:
