@@ -14,21 +14,17 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wold-s
 if(GLOMERS_WERROR)
   add_compile_options(-Werror)
 endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # GCC 12 sees overlaps and overflows in std::string where there are none (GCC bug 105651).
-  add_compile_options(-Wno-restrict -Wno-stringop-overflow -Wno-array-bounds
-    -Wno-stringop-overread)
-  # In a unity build GCC treats sources as headers, and warns of unnamed namespaces in them.
-  add_compile_options(-Wno-subobject-linkage)
-  # GCC 13 and 14 suspect every function that takes a temporary and returns a reference.
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    add_compile_options(-Wno-dangling-reference)
+
+# disable_in_gcc(<major versions> <option>...): turns off warnings that these versions get wrong.
+function(disable_in_gcc versions)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^(${versions})\\.")
+    add_compile_options(${ARGN})
   endif()
-  # With sanitizers, GCC 14 warns of reading an empty optional where none is read.
-  if(GLOMERS_SANITIZE)
-    add_compile_options(-Wno-maybe-uninitialized)
-  endif()
-endif()
+endfunction()
+# It sees overlaps in std::string where there are none (GCC bug 105651).
+disable_in_gcc(12 -Wno-restrict)
+# In a unity build it treats sources as headers, and warns of unnamed namespaces in them.
+disable_in_gcc(12 -Wno-subobject-linkage)
 
 if(GLOMERS_SANITIZE)
   # _GLIBCXX_ASSERTIONS checks indices, iterators and empty optionals. The checks that are turned

@@ -2,13 +2,13 @@
 # build.sh TARGET...: installs missing dependencies and builds the targets in build/.
 # The target `eddy` also turns on the CMake option GLOMERS_EDDY.
 # Set PRESET to use another configuration from CMakePresets.json; it builds in build-PRESET/.
+# Set CMAKE_BUILD_PARALLEL_LEVEL to choose the number of jobs; by default they fit the memory.
 source "$(dirname "$0")/common.sh"
 cd "$root"
 (($# > 0)) && [[ $1 != -* ]] || usage
 
 preset=${PRESET:-release}
-directory=build
-[[ $preset == release ]] || directory=build-$preset
+directory=$(build_directory "$preset")
 
 has_libfuzzer() {
   echo 'extern "C" int LLVMFuzzerTestOneInput() { return 0; }' |
@@ -18,7 +18,7 @@ scripts/setup.sh
 [[ $preset != fuzz ]] || has_libfuzzer || scripts/setup.sh clang libclang-rt-dev
 # A directory that `cmake -B build` has configured keeps its generator and settings.
 if [[ ! -e $directory/cmake_install.cmake ]]; then
-  ! command -v ninja >/dev/null || export CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja}
+  ! has_program ninja || export CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja}
   cmake --preset "$preset"
 fi
 turn_on() { grep -q "^$1:BOOL=ON" "$directory/CMakeCache.txt" || cmake -B "$directory" "-D$1=ON"; }
@@ -27,4 +27,4 @@ if [[ " $* " == *' eddy '* ]]; then
   has_eddy || { echo "build: this needs eddy, but tests/eddy does not exist" >&2 && exit 1; }
   turn_on GLOMERS_EDDY
 fi
-cmake --build "$directory" --parallel "$(getconf _NPROCESSORS_ONLN)" --target "$@"
+scripts/jobs.sh cmake --build "$directory" --target "$@"

@@ -17,6 +17,7 @@ fuzz() { # seeds, workload, crash tolerance, further faults, options
 }
 can_trace=yes
 build/eddy fuzz -w echo --seed 1 --seeds 1 >/dev/null || { (($? == 254)) && can_trace=no; }
+[[ $can_trace == yes ]] || echo "SKIPPED: fuzzing traced nodes: this system cannot trace"
 
 all=,services,kill,crash-stop
 fuzz 100 echo durable ,kill,crash-stop --quiescent

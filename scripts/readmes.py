@@ -44,7 +44,7 @@ def runnable_part(file):
     document = (ROOT / file).read_text()
     for requirement in REQUIREMENT.finditer(document):
         if subprocess.run(requirement[1], shell=True, capture_output=True).returncode != 0:
-            print(f"== {file}: skipped the rest, because this fails: {requirement[1]}")
+            print(f"SKIPPED: the rest of {file}: this fails: {requirement[1]}")
             return document[:requirement.start()]
     return document
 
@@ -58,7 +58,7 @@ def run_file(file, directory):
         missing = [line for line in shown.splitlines() if line != "..." and line.strip() not in done.stdout]
         if done.returncode != expected or missing:
             if NO_TRACING in done.stdout:
-                print(f"== {file}: skipped the rest, because {NO_TRACING}")
+                print(f"SKIPPED: the rest of {file}: {NO_TRACING}")
                 return count, failures
             end = "\n".join(done.stdout.splitlines()[-20:])
             failures.append(f"== {file}\n{commands}\n{end}\nstatus {done.returncode}, expected {expected}"

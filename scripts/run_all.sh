@@ -14,7 +14,7 @@ arguments=" $* "
 has_option() { [[ $arguments == *" $1"[\ =]* ]]; }
 
 if has_option --maelstrom; then
-  command -v python3 >/dev/null || "$root/scripts/setup.sh"
+  has_program python3 || "$root/scripts/setup.sh"
   exec "$root/scripts/run_maelstrom.py" "$@"
 fi
 if ! has_eddy; then

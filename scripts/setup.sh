@@ -1,62 +1,82 @@
 #!/usr/bin/env bash
-# setup.sh [PACKAGE...]: installs missing build dependencies, plus any PACKAGEs (by Debian name).
-# Supports Debian, Ubuntu, and macOS with Homebrew. Set GLOMERS_INSTALL=no to install nothing.
+# setup.sh [PACKAGE...]: installs missing build dependencies, plus any PACKAGEs (by Debian name),
+# with apt or Homebrew. If it cannot, it lists them, and fails only if one of them is required.
+# Set GLOMERS_INSTALL=no to skip this step.
 source "$(dirname "$0")/common.sh"
 [[ ${GLOMERS_INSTALL:-} != no ]] || exit 0
 
-packages=("$@")
-need() { # package, a program or header that it provides
-  local directory
-  ! command -v "$2" >/dev/null || return 0
-  for directory in /usr /usr/local /opt/homebrew; do [[ ! -e $directory/include/$2 ]] || return 0; done
-  packages+=("$1")
+has_header() {
+  local prefixes prefix
+  IFS=: read -ra prefixes <<<"/usr:/usr/local:/opt/homebrew:${CMAKE_PREFIX_PATH:-}"
+  for prefix in "${prefixes[@]}"; do [[ ! -e $prefix/include/$1 ]] || return 0; done
+  return 1
 }
-need cmake cmake
-need ninja-build ninja
-need python3 python3
-need nlohmann-json3-dev nlohmann/json.hpp
-! has_eddy || need libcli11-dev CLI/CLI.hpp
-! has_eddy || need libfmt-dev fmt/format.h
-need catch2 catch2
-if [[ $(uname) == Darwin ]]; then
-  xcode-select -p >/dev/null || { echo "setup: no compiler found. Run: xcode-select --install" >&2 && exit 1; }
-else
-  need g++ c++
-  need make make
-  ! has_eddy || need zlib1g-dev zlib.h
-fi
-((${#packages[@]} > 0)) || exit 0
 
-echo "setup: installing ${packages[*]}" >&2
-if [[ $(uname) != Darwin ]] && ((EUID != 0)); then
-  cat >&2 <<END
-setup: this runs 'sudo apt-get install'. To skip it, press Ctrl-C and run the command again with
-       GLOMERS_INSTALL=no. You then need a C++20 compiler, CMake, make and Python; CMake downloads
-       any library that it cannot find.
-END
-fi
-if [[ $(uname) == Darwin ]]; then
-  for i in "${!packages[@]}"; do
-    case ${packages[i]} in
-      clang* | libclang-rt-dev) packages[i]=llvm ;;
-      default-jre-headless) packages[i]=openjdk ;;
-      gnuplot-nox) packages[i]=gnuplot ;;
-      libcli11-dev) packages[i]=cli11 ;;
-      libfmt-dev) packages[i]=fmt ;;
-      ninja-build) packages[i]=ninja ;;
-      nlohmann-json3-dev) packages[i]=nlohmann-json ;;
-      nodejs | npm) packages[i]=node ;;
+install_with_homebrew() {
+  local package formulas=()
+  for package in "$@"; do
+    case $package in
+      clang | libclang-rt-dev) package=llvm ;;
+      default-jre-headless) package=openjdk ;;
+      gnuplot-nox) package=gnuplot ;;
+      golang-go) package=go ;;
+      libcli11-dev) package=cli11 ;;
+      libfmt-dev) package=fmt ;;
+      ninja-build) package=ninja ;;
+      nlohmann-json3-dev) package=nlohmann-json ;;
+      nodejs | npm) package=node ;;
     esac
+    formulas+=("$package")
   done
-  brew install "${packages[@]}" >&2
-  exit
-fi
-apt_get() {
-  local as_root=(env DEBIAN_FRONTEND=noninteractive)
-  ((EUID == 0)) || as_root=(sudo "${as_root[@]}")
-  "${as_root[@]}" apt-get -qq "$@" >&2
+  echo "setup: installing ${formulas[*]}"
+  brew install "${formulas[@]}"
 }
-# The package lists are fetched only if those on this machine are missing or too old.
-install=(install --no-install-recommends "${packages[@]}")
-apt_get "${install[@]}" || { apt_get update && apt_get "${install[@]}"; } ||
-  { echo "setup: installation failed. As root, run: apt-get install ${packages[*]}" >&2 && exit 1; }
+
+install_with_apt() {
+  echo "setup: installing $*"
+  ((EUID == 0)) ||
+    echo "setup: this runs 'sudo apt-get'. To skip it, press Ctrl-C and set GLOMERS_INSTALL=no."
+  as_root true || return # asks for the password only once
+  with_package_lists as_root env DEBIAN_FRONTEND=noninteractive \
+    apt-get -qq install --no-install-recommends "$@"
+}
+
+install_packages() {
+  if is_mac; then
+    has_program brew && install_with_homebrew "$@"
+  else
+    has_program apt-get && { ((EUID == 0)) || has_program sudo; } && install_with_apt "$@"
+  fi
+}
+
+exec >&2
+if is_mac && ! xcode-select -p &>/dev/null; then
+  echo "setup: no compiler found. Run: xcode-select --install"
+  exit 1
+fi
+
+required='' optional=''
+for package in "$@"; do
+  [[ $(dpkg-query -Wf '${Status}' "$package" 2>/dev/null) == *' installed' ]] || required+=" $package"
+done
+[[ -n ${CXX:-} ]] || has_program c++ || has_program clang++ || required+=' g++'
+has_program cmake || required+=' cmake'
+has_program python3 || required+=' python3'
+if ! has_program make; then
+  if has_program ninja; then optional+=' make'; else required+=' make'; fi
+fi
+has_program ninja || optional+=' ninja-build'
+has_header nlohmann/json.hpp || optional+=' nlohmann-json3-dev'
+has_header catch2 || optional+=' catch2'
+if has_eddy; then
+  has_header CLI/CLI.hpp || optional+=' libcli11-dev'
+  has_header fmt/format.h || optional+=' libfmt-dev'
+  has_header zlib.h || is_mac || optional+=' zlib1g-dev'
+fi
+
+# shellcheck disable=SC2086  # lists of words
+if [[ -z $required$optional ]] || install_packages $required $optional; then exit 0; fi
+[[ -z $optional ]] || echo "setup: missing, but optional or downloaded by CMake:$optional"
+[[ -n $required ]] || exit 0
+echo "setup: missing and required:$required. Install these (the names are Debian's), and try again."
+exit 1

@@ -1,12 +1,23 @@
 #!/usr/bin/env bash
-# test.sh [PRESET]: installs missing dependencies, builds, and runs all but the slow tests.
-# PRESET is release (the default), check (sanitizers and -Werror) or fuzz (the same with libFuzzer).
+# test.sh [PRESET] [CTEST_OPTION...]: installs missing dependencies, builds, and runs the tests.
+# The slow tests run only with `-C slow`. PRESET is one of:
+#   release   the default
+#   check     sanitizers and -Werror
+#   fuzz      the same with Clang and libFuzzer
+#   separate  -Werror, and each source file is compiled on its own
 source "$(dirname "$0")/common.sh"
 cd "$root"
 
-preset=${1:-release}
-[[ $# -le 1 && $preset != -* ]] || usage
+preset=release
+[[ $# == 0 || $1 == -* ]] || { preset=$1 && shift; }
 targets=(all)
 ! has_eddy || targets+=(eddy)
 PRESET=$preset scripts/build.sh "${targets[@]}"
-ctest --preset "$preset"
+
+status=0
+ctest --preset "$preset" "$@" || status=$?
+log=$(build_directory "$preset")/Testing/Temporary/LastTest.log
+if skipped=$(grep -sa '^SKIPPED: ' "$log" | sort -u); then
+  printf '\n%s\n%s\n' "Only these cases were skipped; the other cases of their tests ran:" "$skipped"
+fi
+exit "$status"

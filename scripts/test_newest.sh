@@ -15,7 +15,7 @@ prefix=${XDG_CACHE_HOME:-$HOME/.cache}/glomers/newest-$(cksum <<<"${packages[*]}
 if [[ ! -e $prefix/installed ]]; then
   rm -rf "$prefix"
   micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" ||
-    { echo "test_newest: skipped, because micromamba could not install ${packages[*]}" && exit 77; }
+    { echo "SKIPPED: the newest compilers: micromamba could not install ${packages[*]}" && exit 77; }
   touch "$prefix/installed"
 fi
 
@@ -24,17 +24,17 @@ for name in "$@"; do
   compiler=g++ flags=''
   [[ $name == gcc ]] || compiler=clang++ flags=-stdlib=libc++
   "$prefix/bin/$compiler" --version | sed -n 1p
-  "$prefix/bin/cmake" -B "build-newest-$name" -G Ninja --log-level=WARNING -DCMAKE_PREFIX_PATH="$prefix" \
+  "$prefix/bin/cmake" -B "build-newest-$name" --log-level=WARNING -DCMAKE_PREFIX_PATH="$prefix" \
     -DCMAKE_CXX_COMPILER="$prefix/bin/$compiler" -DCMAKE_CXX_FLAGS="$flags" -DGLOMERS_WERROR=ON \
     -DCMAKE_EXPORT_COMPILE_COMMANDS=ON -DGLOMERS_EDDY=ON
   ! has_eddy || "$prefix/bin/cmake" --build "build-newest-$name" --target eddy_report_page eddy_commit
-  python3 - "build-newest-$name/compile_commands.json" <<'END'
+  scripts/jobs.sh python3 - "build-newest-$name/compile_commands.json" <<'END'
 import concurrent.futures, json, os, subprocess, sys
 
 # The mutants are generated from sources that are checked already.
 units = [unit for unit in json.load(open(sys.argv[1])) if "/mutants/" not in unit["file"]]
 check = lambda unit: subprocess.call(unit["command"].replace(" -c ", " -fsyntax-only "), shell=True, cwd=unit["directory"])
-with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+with concurrent.futures.ThreadPoolExecutor(int(os.environ["CMAKE_BUILD_PARALLEL_LEVEL"])) as pool:
     failed = sum(status != 0 for status in pool.map(check, units))
 print(f"{len(units) - failed} of {len(units)} units compile")
 sys.exit(failed > 0)

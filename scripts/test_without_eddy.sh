@@ -11,7 +11,12 @@ copy_sources "$copy"
 cd "$copy"
 rm -rf tests/eddy
 
-scripts/test.sh
+scripts/setup.sh
+cmake -B build
+scripts/jobs.sh cmake --build build
+ctest --test-dir build -j 4 --output-on-failure --no-tests=error
+
+scripts/test.sh -R '^start_' # the other tests have just run
 scripts/new_node.sh my_node
 scripts/build.sh my_node my_node_test
 build/my_node/my_node_test

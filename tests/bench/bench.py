@@ -3,7 +3,8 @@
 
 nodes       an echo, compared with a bare loop of nlohmann::json, and an entry of the replication engine.
             Needs the targets bare_loop, echo and broadcast.
-simulation  operations that eddy simulates in a second. Needs the targets eddy and challenges.
+simulation  operations that eddy simulates in a second, and what tracing costs.
+            Needs the targets eddy and challenges.
 build       the build from scratch, and after a change. Works on a copy of the tree, for many minutes.
 """
 import json
@@ -67,17 +68,24 @@ def bench_simulation(build, directory):
         results = json.loads((directory / "latest" / "results.json").read_text())
         row(f"{workload}, 5 nodes: operations in a second", results["stats"]["count"] / fastest, "")
 
+    if sys.platform == "linux":
+        fuzz = [build / "eddy", "fuzz", "-w", "broadcast", "--seed", "1", "--seeds", "100", "--jobs", "1"]
+        traced, lockstep = (min(cpu_s([*fuzz, mode], cwd=directory) for _ in range(ROUNDS))
+                            for mode in ("--simulate", "--lockstep"))
+        row("100 tests of eddy fuzz, in lockstep", lockstep, "s")
+        row("the same traced, compared with lockstep", traced / lockstep, "x")
+
 
 def bench_build(tree, directory):
     copy = directory / "tree"
-    shutil.copytree(tree, copy, ignore=shutil.ignore_patterns(".git", "build*", "store"))
+    shutil.copytree(tree, copy, ignore=shutil.ignore_patterns(".git", "build", "build-*", "store"))
     environment = {**os.environ, "CCACHE_DISABLE": "1"}
-    cpu_s(["cmake", "--preset", "release"], cwd=copy, env=environment)
+    cpu_s(["cmake", "--preset", "release", "-DGLOMERS_EDDY=ON"], cwd=copy, env=environment)
 
     def build(what, *targets, touch=None):
         if touch:
             (copy / touch).touch()
-        command = ["cmake", "--build", "build", "--parallel", "2", "--target", *targets]
+        command = ["cmake", "--build", "build", "--target", *targets]
         row(what, cpu_s(command, cwd=copy, env=environment), "s")
 
     build("the library and the six nodes", "glomers_testing", "challenges")

@@ -1,5 +1,7 @@
 // The node that test_runtime.cpp runs as a process.
 
+#include <csignal>
+
 #include "glomers/node.hpp"
 
 using namespace glomers;
@@ -20,6 +22,7 @@ int main(int argc, char** argv) {
     node.after(from_ms(request.body.at("ms")), [=, &node] {
       node.reply(request, {{"type", "later_ok"}});
     });
+    if (request.body.contains("stop")) std::raise(SIGSTOP);
   });
   node.on("break", [](const Message&) { ensure(false, "a node is whole"); });
   return node.run();

@@ -38,6 +38,14 @@ struct Ready : RuntimeNode {
     write(init);
     REQUIRE(read_body() == Json({{"type", "init_ok"}, {"in_reply_to", 1}}));
   }
+
+  /// Returns the next reply, and sends echoes of "new" until there is one. After a stop, the first
+  /// of them may still look old to the node.
+  Json ask_until_reply() {
+    for (int id = 100; id < 700 && !has_output(/*timeout_ms=*/100); ++id) write(echo(id, "new"));
+    close_input();
+    return read_body();
+  }
 };
 
 }  // namespace
@@ -102,27 +110,31 @@ TEST_CASE("the node ends with its input, and ignores an incomplete message") {
 
 TEST_CASE("timers run while there is no input") {
   Ready p;
-  p.write(request(2, {{"type", "later"}, {"ms", 30}}) + request(3, {{"type", "later"}, {"ms", 1}}));
+  const auto later = [](int id, int ms) { return request(id, {{"type", "later"}, {"ms", ms}}); };
+  p.write(later(2, 600'000) + later(3, 1) + later(4, 30));
   CHECK(p.read_body().at("in_reply_to") == 3);
-  CHECK(p.read_body().at("in_reply_to") == 2);
+  CHECK(p.read_body().at("in_reply_to") == 4);
 }
 
 TEST_CASE("after SIGSTOP, clients that may have left get no reply") {
   Ready p({"--reply-limit-ms", "1500"});
-  p.write(request(2, {{"type", "later"}, {"ms", 100}}));
-  std::this_thread::sleep_for(20ms);
-  p.send_signal(SIGSTOP);
-  p.write(echo(3, "meanwhile"));
+  SECTION("while the node is idle") {
+    p.send_signal(SIGSTOP);
+  }
+  SECTION("while a reply is pending") {
+    p.write(request(2, {{"type", "later"}, {"ms", 100}, {"stop", true}}));
+  }
+  p.wait_until_stopped();
+  p.write(echo(3, "old"));
   std::this_thread::sleep_for(1600ms);
   p.send_signal(SIGCONT);
-  std::this_thread::sleep_for(200ms);
-  p.write(echo(4, "after"));
-  CHECK(p.read_body().at("value") == "after");
+  CHECK(p.ask_until_reply().at("value") == "new");
 }
 
 TEST_CASE("requests that waited behind a full pipe during SIGSTOP get no reply either") {
   Ready p({"--reply-limit-ms", "1500"});
   p.send_signal(SIGSTOP);
+  p.wait_until_stopped();
   std::string lines;  // several times what a pipe holds
   const Message stray_reply = {"n1", "n0", {{"type", "ping_ok"}, {"in_reply_to", "x"}}};
   while (lines.size() < 300'000) lines += to_line(stray_reply) + '\n';
@@ -131,11 +143,11 @@ TEST_CASE("requests that waited behind a full pipe during SIGSTOP get no reply e
   const auto resumed = std::chrono::steady_clock::now();
   p.send_signal(SIGCONT);
   writer.join();
-  const bool was_machine_busy = std::chrono::steady_clock::now() > resumed + 250ms;
-  std::this_thread::sleep_for(1500ms);
-  p.write(echo(3, "new"));
-  p.close_input();
-  if (!was_machine_busy) CHECK(p.read_body().at("value") == "new");
+  const Time backlog_time = std::chrono::steady_clock::now() - resumed;
+  const Json value = p.ask_until_reply().at("value");
+  // The node takes a silence of 250 ms for the end of the backlog.
+  if (value != "new") SKIP_UNLESS(backlog_time < 250ms, "the machine is too busy");
+  CHECK(value == "new");
 }
 
 TEST_CASE("every request gets a reply, though the input is never empty") {
@@ -156,7 +168,8 @@ TEST_CASE("every request gets a reply, though the input is never empty") {
     longest_pause = std::max<Time>(longest_pause, now - std::exchange(last, now));
   }
   writer.join();
-  if (longest_pause < 500ms) CHECK(replies == requests);  // or the machine was too busy
+  if (replies < requests) SKIP_UNLESS(longest_pause < 500ms, "the machine is too busy");
+  CHECK(replies == requests);
 }
 
 TEST_CASE("options reach the node") {

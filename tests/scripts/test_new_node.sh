@@ -37,7 +37,7 @@ include_directories(${PROJECT_SOURCE_DIR})
 add_subdirectory(two_words)
 END
 cmake -B build-alone -DCMAKE_PREFIX_PATH="$installed" -DCMAKE_CXX_FLAGS=-O0 -DCMAKE_UNITY_BUILD=ON
-cmake --build build-alone --parallel 2
+scripts/jobs.sh cmake --build build-alone
 ctest --test-dir build-alone -R two_words_test --no-tests=error --output-on-failure
 [[ ! -e $installed/bin/eddy ]] ||
   "$installed/bin/eddy" test -w echo --lockstep --bin build-alone/two_words/two_words --node-count 2 --time-limit 5

@@ -30,8 +30,8 @@ CheckResult check_some_succeed(const History& history, const StatsByOperation& s
     if (each.is_served) continue;
     const Sentence sentence("none of the {} `{}` operations succeeded: {}", each.count(), f,
                             summarize_errors(history, f));
-    const auto is_unsupported = [&f = f](const Op& op) {
-      return op.f == f && op.has_error("not-supported");
+    const auto is_unsupported = [&name = f](const Op& op) {
+      return op.f == name && op.has_error("not-supported");
     };
     if (std::ranges::any_of(history, is_unsupported))  // no fault explains that
       result.add("not-supported", sentence);

@@ -16,7 +16,6 @@ set_target_properties(raft_tests PROPERTIES EXCLUDE_FROM_ALL OFF)
 function(python_test name script)
   quick_test(examples.${name} ${CMAKE_COMMAND} -E env EDDY=$<TARGET_FILE:eddy>
     ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN})
-  set_tests_properties(examples.${name} PROPERTIES SKIP_REGULAR_EXPRESSION "\nOK \\(skipped")
 endfunction()
 if(CMAKE_SYSTEM_NAME STREQUAL Linux AND EXISTS /usr/bin/python3 AND NOT GLOMERS_SANITIZE)
   python_test(tunnel servers/test_tunnel.py)

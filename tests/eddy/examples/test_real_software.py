@@ -4,25 +4,30 @@
 import importlib.util
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent / "servers"))
-from test_tunnel import EDDY, skip_if_forbidden
+from test_tunnel import EDDY, skip, skip_if_forbidden
+from tunnel import find_program
 
 HERE = pathlib.Path(__file__).resolve().parent
 TEST = ("test --simulate --strict --concurrency 4n --rate 10 --latency 5 --time-limit 10 "
         "--nemesis-interval 3")
 VIOLATION = "not-linearizable|missing-key|wrong-refusal"
-INSTALL = "is not installed: run tests/eddy/scripts/setup_real_software.sh"
 
 
 class ExampleTest(unittest.TestCase):
     node = None
-    setUpClass = staticmethod(skip_if_forbidden)
+    is_installed = False
+
+    @classmethod
+    def setUpClass(cls):
+        if not cls.is_installed:
+            skip(cls, "the software is missing: run tests/eddy/scripts/setup_real_software.sh")
+        skip_if_forbidden(cls)
 
     def eddy(self, command, status):
         """Requires this exit status. Returns eddy's output, and the history if it saved one."""
@@ -42,9 +47,9 @@ class ExampleTest(unittest.TestCase):
         self.assertTrue(self.eddy(test, status=0)[1] == history)
 
 
-@unittest.skipUnless(shutil.which("etcd"), f"etcd {INSTALL}")
 class EtcdTest(ExampleTest):
     node = HERE / "servers/etcd.py"
+    is_installed = bool(find_program("etcd"))
 
     def test_passes_and_repeats(self):
         self.check_passes_and_repeats("partition,loss,power-failure")
@@ -54,10 +59,10 @@ class EtcdTest(ExampleTest):
         self.assertRegex(self.eddy(sweep, status=1)[0], f"why +({VIOLATION})")
 
 
-# Without the library, Python finds the example's directory, which has the same name but no origin.
-@unittest.skipUnless(importlib.util.find_spec("pysyncobj").origin, f"PySyncObj {INSTALL}")
 class PySyncObjTest(ExampleTest):
     node = HERE / "pysyncobj/node.py"
+    # Without the library, Python finds the example's directory, which has no origin.
+    is_installed = bool(importlib.util.find_spec("pysyncobj").origin)
 
     def test_passes_and_repeats(self):
         self.check_passes_and_repeats("partition,loss,pause")

@@ -10,12 +10,14 @@ cd "$root"
 
 processor=${1:-$(uname -m)}
 options=(-DGLOMERS_EDDY=ON -DGLOMERS_STATIC=ON -DGLOMERS_TESTS=OFF)
-[[ $(uname) != Darwin ]] || options+=("-DCMAKE_OSX_ARCHITECTURES=arm64;x86_64" -DCMAKE_OSX_DEPLOYMENT_TARGET=13.3)
+! is_mac || options+=("-DCMAKE_OSX_ARCHITECTURES=arm64;x86_64" -DCMAKE_OSX_DEPLOYMENT_TARGET=13.3)
 [[ $processor == "$(uname -m)" ]] ||
   options+=(-DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR="$processor" -DCMAKE_CXX_COMPILER="$processor-linux-gnu-g++")
 
 scripts/setup.sh
-cmake -B "build-$processor" -G Ninja "${options[@]}"
-cmake --build "build-$processor" --target eddy
+cmake -B "build-$processor" "${options[@]}"
+scripts/jobs.sh cmake --build "build-$processor" --target eddy
 cd "build-$processor"
+[[ $processor != "$(uname -m)" ]] ||
+  ./eddy test -w broadcast --bin "$root/tests/eddy/examples/python/broadcast.py" --time-limit 2
 cpack

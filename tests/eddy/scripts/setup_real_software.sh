@@ -1,26 +1,22 @@
 #!/usr/bin/env bash
-# setup_real_software.sh: installs the Debian packages that tests/eddy/examples/{pysyncobj,servers} test.
-# Debian would also start the servers, now and at every boot. This script prevents both.
+# setup_real_software.sh: gets the software that tests/eddy/examples/{pysyncobj,servers} test.
+# Installing the servers' packages would start them as services, so this script only unpacks their
+# programs into tests/eddy/examples/servers/bin. Requires Debian or Ubuntu.
 source "$(dirname "$0")/../../../scripts/common.sh"
-[[ ${GLOMERS_INSTALL:-} != no ]] || exit 0
 [[ $# == 0 ]] || usage
-command -v apt-get >/dev/null || { echo "setup: this needs Debian or Ubuntu" >&2 && exit 1; }
-((EUID == 0)) || { echo "setup: running this script with sudo" >&2 && exec sudo "$0"; }
+[[ ${GLOMERS_INSTALL:-} != no ]] || exit 0
+has_program apt-get || { echo "setup: this needs Debian or Ubuntu" >&2 && exit 1; }
 
-packages=(python3-pysyncobj python3-redis)
-services=()
-server() { # package, its program and service. One that the user has installed is left alone.
-  command -v "$2" >/dev/null || { packages+=("$1") && services+=("$2"); }
-}
-server etcd-server etcd
-server redis-server redis-server
+"$root/scripts/setup.sh" python3-pysyncobj python3-redis redis-tools
+bin=$root/tests/eddy/examples/servers/bin
+mkdir -p "$bin"
+ln -sf /usr/bin/redis-check-rdb "$bin/redis-server" # the same link as in the package redis-server
 
-# While this file exists, packages may not start services: see invoke-rc.d(8).
-policy=/usr/sbin/policy-rc.d
-if [[ -e $policy ]]; then mv "$policy" "$policy.saved"; fi
-trap 'rm "$policy"; if [[ -e $policy.saved ]]; then mv "$policy.saved" "$policy"; fi' EXIT
-printf '#!/bin/sh\nexit 101\n' >"$policy"
-chmod +x "$policy"
-
-"$root/scripts/setup.sh" "${packages[@]}"
-for service in "${services[@]}"; do update-rc.d "$service" disable; done
+if [[ ! -e $bin/etcd ]]; then
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  cd "$work"
+  with_package_lists apt-get -qq download etcd-server
+  dpkg-deb --extract etcd-server_*.deb .
+  mv usr/bin/etcd "$bin"
+fi

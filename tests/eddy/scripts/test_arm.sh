@@ -15,7 +15,7 @@ if [[ ! -e $machine/kernel ]]; then
   rm -rf "$machine"
   mkdir "$machine"
   mmdebstrap --quiet --mode=chrootless --variant=extract --architectures=arm64 \
-    --include=busybox-static,libcli11-dev,libfmt-dev,linux-image-cloud-arm64,python3,zlib1g-dev bookworm "$image"
+    --include=busybox-static,libfmt-dev,linux-image-cloud-arm64,python3,zlib1g-dev bookworm "$image"
   mv "$image"/lib/modules/*/kernel/fs/overlayfs/overlay.ko "$image"
   rm -rf "$image"/{lib/modules,usr/share}
   # eddy is built with these libraries, but not with this libc.

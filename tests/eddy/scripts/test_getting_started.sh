@@ -2,7 +2,7 @@
 # test_getting_started.sh BUILD: runs the commands of GETTING_STARTED.md with the programs in the
 # directory BUILD and a copy of the examples. Exits with 77 if Go is not installed.
 source "$(dirname "$0")/../../../scripts/common.sh"
-command -v go >/dev/null || { echo "go is not installed" && exit 77; }
+has_program go || { echo "SKIPPED: GETTING_STARTED.md: Go is not installed" && exit 77; }
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 

@@ -8,9 +8,9 @@ export SCREENSHOTS=''
 cd "$root"
 
 scripts/build.sh eddy challenges broken_node
-command -v chromium >/dev/null || scripts/setup.sh chromium
+has_program "${CHROMIUM:-chromium}" || scripts/setup.sh chromium
 export CHROMIUM=${CHROMIUM:-$(command -v chromium)}
-command -v npm >/dev/null || scripts/setup.sh nodejs npm
+has_program npm || scripts/setup.sh nodejs npm
 tests=tests/eddy/report/browser
 [[ -d $tests/node_modules/playwright-core ]] || npm ci --prefix "$tests" --no-audit --no-fund >/dev/null
 

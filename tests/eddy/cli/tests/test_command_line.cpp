@@ -6,7 +6,7 @@
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 
 using namespace eddy;
 
@@ -115,7 +115,7 @@ TEST_CASE("if the store cannot be written, the verdict is printed all the same")
 }
 
 TEST_CASE("a verdict that cannot be printed is a failure") {
-  if (!std::filesystem::exists("/dev/full")) return;
+  SKIP_UNLESS(fs::exists("/dev/full"), "this system has no /dev/full");
   CommandLine eddy;
   for (const std::string& arguments : {simulated + "-w echo", simulated + "-w echo --seeds 2",
                                        std::string("check -w echo store/latest")}) {
@@ -217,7 +217,7 @@ TEST_CASE("a checker's mistake is never inconclusive, whatever it is called") {
 }
 
 TEST_CASE("explore and suite pass on the notes about nodes") {
-  if (!why_not_traced("/bin/sh").empty()) return;
+  NEEDS_TRACING();
   CommandLine eddy;
   eddy.write("node", "#!/bin/sh\nhead -c 1 /proc/sys/kernel/random/uuid >&2\nexec " +
                          shell_quote(EDDY_BROKEN_NODE));
@@ -276,9 +276,9 @@ TEST_CASE("a reply to a client that is not waiting is named") {
     read topology
     echo '{"src": "n0", "dest": "c1", "body": {"type": "topology_ok", "in_reply_to": 1}}'
     read rest)");
-  const bool can_simulate = why_not_traced("/bin/sh").empty();  // saves waiting for the timeout
+  // Virtual time saves waiting for the timeout.
   CHECK(eddy.run(std::string("test -w broadcast --node-count 1 --bin ./node") +
-                 (can_simulate ? " --simulate" : "")) == 255);
+                 (can_trace() ? " --simulate" : "")) == 255);
   CHECK(contains(eddy.output(), "n0 replied to c1, which was not waiting for a reply"));
   CHECK(latest_results(eddy)["build"].get<std::string>().starts_with("eddy "));
 }

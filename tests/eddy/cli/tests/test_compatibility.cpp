@@ -1,13 +1,12 @@
 #include <algorithm>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 
 namespace eddy {
 namespace {
@@ -181,50 +180,53 @@ bool started_too_late(const std::string& output) {
          contains(output, "operations succeeded: ");
 }
 
+/// Leaves out the note that only systems with restrictions get.
 std::string first_lines(const std::string& text, int count) {
-  std::size_t end = 0;
-  while (count-- > 0 && end < text.size())
-    end = std::min(text.find('\n', end), text.size() - 1) + 1;
-  return text.substr(0, end);
+  const std::string restriction = why_not_repeatable();
+  std::string lines;
+  for (const std::string& line : split(text, '\n'))
+    if ((restriction.empty() || !contains(line, restriction)) && count-- > 0) lines += line + '\n';
+  return lines;
+}
+
+/// Waits for the test. Returns what it should have done, and has not.
+Strings unmet_expectations(CommandLine& eddy, const Stranger& stranger, int lines) {
+  Strings unmet;
+  if (eddy.wait() != stranger.status) unmet.push_back(fmt::format("status {}", stranger.status));
+  for (const std::string& text : stranger.says)
+    if (!contains(first_lines(eddy.output(), lines), text)) unmet.push_back(text);
+  return unmet;
 }
 
 /// What eddy has to say must stand in so many of its first lines.
 void check_all(const std::vector<Stranger>& all, const std::string& options, int lines) {
-  const std::int64_t at_once = 8 * std::max(1U, std::thread::hardware_concurrency());  // they wait
+  const std::int64_t at_once = 12;  // they mostly wait
   std::vector<CommandLine> runs(all.size());
   for (std::size_t i = 0; i < all.size(); ++i) {
     eventually([&] { return std::ranges::count_if(runs, &CommandLine::is_running) < at_once; });
+    // This takes longer on a busy machine, and so keeps the nodes from all starting at once.
+    REQUIRE(command_succeeds({"python3", "-c", "import json, threading, uuid"}));
     start_test(runs[i], all[i], options);
   }
   for (CommandLine& eddy : runs) eddy.wait();
   for (std::size_t i = 0; i < all.size(); ++i) {
     CommandLine& eddy = runs[i];
-    if (eddy.wait() != all[i].status && started_too_late(eddy.output()))
-      start_test(eddy, all[i], options);
-    const int status = eddy.wait();
+    if (!unmet_expectations(eddy, all[i], lines).empty() && started_too_late(eddy.output()))
+      start_test(eddy, all[i], options);  // this time alone
+    const Strings unmet = unmet_expectations(eddy, all[i], lines);
     INFO(all[i].program << " " << all[i].test << "\n" << eddy.output());
-    CHECK(status == all[i].status);
-    for (const std::string& text : all[i].says)
-      CHECK(contains(first_lines(eddy.output(), lines), text));
+    CHECK(unmet == Strings{});
     CHECK(eventually([&] { return !process_lives(marker_of(eddy)); }));
   }
 }
 
-bool has_python() {
-  if (command_succeeds({"python3", "--version"})) return true;
-  WARN("python3 is missing: this test is left out (scripts/setup.sh installs it)");
-  return false;
-}
-
 TEST_CASE("programs in other languages get the verdict that Maelstrom gives them") {
-  if (has_python()) check_all(strangers(), "", 100);
+  check_all(strangers(), "", 100);
 }
 
 TEST_CASE("the first lines of the output name the bug") {
-  if (const std::string obstacle = why_not_traced("/bin/sh"); !obstacle.empty())
-    WARN("left out: " << obstacle);
-  else if (has_python())
-    check_all(bugs(), "--simulate --no-shrink", 3);
+  NEEDS_TRACING();
+  check_all(bugs(), "--simulate --no-shrink", 3);
 }
 
 }  // namespace

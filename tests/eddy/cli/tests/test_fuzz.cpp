@@ -3,7 +3,7 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 
 using namespace eddy;
 
@@ -101,7 +101,7 @@ TEST_CASE("fuzz stops after --time, and --jobs is for many seeds") {
 
 TEST_CASE("a strict test does not pass nodes that stop replying, or ids that a crash repeats") {
   const std::string node = "testdata/compatibility/gives_no_answer.py";
-  if (!why_not_traced(node).empty()) return;
+  NEEDS_TRACING();
   CommandLine eddy;
   const std::string test =
       "test --simulate --strict --no-shrink --seed 1 --node-count 2 "

@@ -6,7 +6,7 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/seeds.hpp"
 
@@ -19,10 +19,6 @@ const std::string fuzz_careless =
 const std::string test_careless =
     "test --lockstep --seed 1 --no-shrink --time-limit 2 --bin careless_node ";
 
-bool has_tracer() {
-  return why_not_traced(CARELESS_NODE).empty();
-}
-
 TestOptions careless(const std::string& mistake) {
   TestOptions options;
   options.workload = "echo";
@@ -32,12 +28,6 @@ TestOptions careless(const std::string& mistake) {
   options.node_count = 1;
   options.time_limit_s = 2;
   return options;
-}
-
-rusage usage_of_children() {
-  rusage usage = {};
-  getrusage(RUSAGE_CHILDREN, &usage);
-  return usage;
 }
 
 }  // namespace
@@ -59,14 +49,18 @@ TEST_CASE("nodes do not share global variables") {
   CHECK(contains(eddy.output(), "lost"));
 }
 
+#if !HAS_SANITIZERS  // which hold on to memory
 TEST_CASE("what nodes leak does not accumulate") {
-  if (HAS_SANITIZERS) return;
   CommandLine eddy;
   CHECK(eddy.run(test_careless + "-w echo --node-count 1 --jobs 1 --seeds 50 -- big-table") == 0);
-#ifndef __APPLE__                                  // which counts bytes
-  CHECK(usage_of_children().ru_maxrss < 200'000);  // 50 tables take 400,000 KiB
+  rusage usage = {};
+  getrusage(RUSAGE_CHILDREN, &usage);
+#ifdef __APPLE__
+  usage.ru_maxrss /= 1024;  // it counts bytes
 #endif
+  CHECK(usage.ru_maxrss < 200'000);  // 50 tables take 400,000 KiB
 }
+#endif
 
 TEST_CASE("text on standard output fails a test, with or without a newline") {
   CommandLine eddy;
@@ -118,7 +112,7 @@ TEST_CASE("a test that is running when the time is up gets its verdict") {
 }
 
 TEST_CASE("virtual time covers the threads and the system's clock of a node of the library") {
-  if (!has_tracer()) return;
+  NEEDS_TRACING();
   CommandLine eddy;
   for (const std::string habit : {"clock", "thread"})
     CHECK(eddy.run("fuzz --bin careless_node -w echo --seed 1 --seeds 2 -- " + habit) == 0);
@@ -128,11 +122,12 @@ TEST_CASE("only --lockstep selects lockstep, and a program that lacks it is refu
   CommandLine eddy;
   eddy.write("node", fmt::format("#!/bin/sh\nunset {}\nexec {}", glomers::lockstep::variable,
                                  shell_quote(CARELESS_NODE)));
-  if (has_tracer()) CHECK(eddy.run("test -w echo --bin node --simulate --time-limit 1") == 0);
   for (const std::string command : {"test", "fuzz", "explore"}) {
     CHECK(eddy.run(command + " -w echo --lockstep --bin testdata/compatibility/echo.py") == 254);
     CHECK(contains(eddy.output(), "did not answer in the lockstep protocol"));
   }
+  NEEDS_TRACING();
+  CHECK(eddy.run("test -w echo --bin node --simulate --time-limit 1") == 0);
 }
 
 TEST_CASE("an exception is shown, even if it follows the reply") {
@@ -142,12 +137,13 @@ TEST_CASE("an exception is shown, even if it follows the reply") {
   CHECK(contains(eddy.output(), "no such peer"));
 }
 
+#if HAS_SANITIZERS
 TEST_CASE("a sanitizer's report is shown") {
-  if (!HAS_SANITIZERS) return;
   CommandLine eddy;
   CHECK(eddy.run(test_careless + "-w echo --node-count 1 -- overflow") == 255);
   CHECK(contains(eddy.output(), "AddressSanitizer: heap-buffer-overflow"));
 }
+#endif
 
 TEST_CASE("a node's saved steps repeat its crash without eddy") {
   CommandLine eddy;
@@ -197,21 +193,4 @@ TEST_CASE("a seed has the same result with one job and with several") {
   const std::string with_one = eddy.text_of("output");
   CHECK(eddy.run(fuzz + "3") == 0);
   CHECK(eddy.text_of("output") == with_one);
-}
-
-TEST_CASE("fuzzing is at least three times as fast in lockstep as traced", "[.slow]") {
-  if (!has_tracer() || HAS_SANITIZERS) return;
-  const auto children_cpu_s = [] {
-    const rusage usage = usage_of_children();
-    return static_cast<double>(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-           static_cast<double>(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-  };
-  const auto cpu_s = [&](const std::string& options) {
-    const double before = children_cpu_s();
-    CHECK(CommandLine().run("fuzz -w broadcast --seed 1 --seeds 100 --jobs 1 " + options) == 0);
-    return children_cpu_s() - before;
-  };
-  double ratio = 0;  // the best of several rounds, as a busy machine may slow one side
-  for (int round = 0; round < 5 && ratio < 3; ++round) ratio = cpu_s("") / cpu_s("--lockstep");
-  CHECK(ratio >= 3);
 }

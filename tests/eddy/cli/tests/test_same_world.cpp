@@ -2,23 +2,17 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 
 using namespace eddy;
 
 namespace {
 
-bool is_tracing_permitted() {
-  const std::string obstacle = why_not_traced(CARELESS_NODE);
-  if (!obstacle.empty()) WARN("tracing is left out: " << obstacle);
-  return obstacle.empty();
-}
-
 /// Runs the command on one careless node, in lockstep and traced.
 void check_both_ways(const std::string& command, int status, const std::string& text = "",
                      const CommandLine::Prepare& prepare = nullptr) {
   for (const std::string mode : {"--lockstep", "--simulate"}) {
-    if (mode == "--simulate" && !is_tracing_permitted()) continue;
+    if (mode == "--simulate") NEEDS_TRACING();
     CommandLine eddy;
     const int actual = eddy.run(
         command + " --bin careless_node --node-count 1 --seed 1 --no-shrink " + mode, prepare);
@@ -36,7 +30,7 @@ TEST_CASE("a node's $TMPDIR survives its restarts, but no other test sees it") {
 
 TEST_CASE("a power failure takes unsynced writes and no others") {
   const std::string fuzz = "fuzz -w g-set --nemesis power-failure --seeds 5 ";
-  if (!is_tracing_permitted()) return check_both_ways(fuzz, 254, "has to trace the nodes' writes");
+  if (!can_trace()) return check_both_ways(fuzz, 254, "has to trace the nodes' writes");
   check_both_ways(fuzz + "journal", 0);
   check_both_ways(fuzz + "unsynced-journal", 1, "lost");
 }
@@ -64,7 +58,7 @@ TEST_CASE("a request that arrives during a short pause does not look old to an i
 }
 
 TEST_CASE("the seed decides the system's random numbers for a traced node of the library") {
-  if (!is_tracing_permitted()) return;
+  NEEDS_TRACING();
   CommandLine eddy;
   const auto logged_numbers = [&] {
     CHECK(eddy.run("test -w echo --simulate --seed 1 --node-count 1 --bin careless_node random") ==
@@ -74,11 +68,12 @@ TEST_CASE("the seed decides the system's random numbers for a traced node of the
   const std::string first = logged_numbers();
   CHECK_FALSE(first.empty());
   CHECK(contains(eddy.output(), "std::random_device"));
-  if (why_not_repeatable().empty()) CHECK(logged_numbers() == first);
+  NEEDS_REPEATABLE_TRACING();
+  CHECK(logged_numbers() == first);
 }
 
 TEST_CASE("a suite in virtual time traces a node of the library") {
-  if (!is_tracing_permitted()) return;
+  NEEDS_TRACING();
   CommandLine eddy;
   eddy.write("table", "part | -w echo --time-limit 1 --bin careless_node -- clock");
   CHECK(eddy.run("suite table --simulate") == 0);

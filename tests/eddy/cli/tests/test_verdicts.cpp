@@ -7,7 +7,7 @@
 #include "tests/eddy/check/history.hpp"
 #include "tests/eddy/cli/tests/test_command_line_runner.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 
 using namespace eddy;
 using namespace std::string_literals;
@@ -20,12 +20,6 @@ const std::string fuzz_seed_1 = "fuzz --jobs 1 --seed 1 ";
 
 std::string bin(const std::string& program) {
   return " --bin testdata/verdicts/" + program + ' ';
-}
-
-bool can_run_python_in_virtual_time() {
-  const std::string obstacle = why_not_traced("/bin/sh");
-  if (!obstacle.empty()) WARN("left out: " << obstacle);
-  return obstacle.empty();
 }
 
 class VerdictRunner : public CommandLine {
@@ -63,7 +57,7 @@ TEST_CASE("every command gives a node the same verdict, for the same reason") {
     int status = 1;   ///< of the commands that run one test
   };
   VerdictRunner eddy;
-  for (const auto& [options, bug, why, status] :
+  for (const Node& tested :
        std::vector<Node>{{"-w echo --node-count 1", "none", "", 0},
                          {"-w echo --node-count 1", "wrong-echo", "echo"},
                          {"-w echo --node-count 1", "exit", "exit", 255},
@@ -71,12 +65,13 @@ TEST_CASE("every command gives a node the same verdict, for the same reason") {
                          {"-w kafka --node-count 2", "none", "sent nothing to each other"},
                          {"-w txn-rw-register --node-count 2 --consistency-models read-committed",
                           "none", "sent nothing to each other"}}) {
-    const std::string node = ' ' + options + " --bin broken_node -- --bug " + bug;
+    const int status = tested.status;
+    const std::string node = ' ' + tested.options + " --bin broken_node -- --bug " + tested.bug;
     CAPTURE(node);
     const std::string test = " --strict --time-limit 5 --rate 20" + node;
-    const auto expect = [&, &why = why](int expected, const std::string& command) {
+    const auto expect = [&](int expected, const std::string& command) {
       eddy.expect(expected, command);
-      eddy.expect_output(why);
+      eddy.expect_output(tested.why);
     };
     expect(status, lockstep_seed_1 + "--no-shrink" + test);
     const std::string verdict = split(eddy.output(), '\n').at(0);
@@ -163,7 +158,7 @@ TEST_CASE("shrinking keeps the invariant that it started with") {
 }
 
 TEST_CASE("shrinking keeps the crash that it started with", "[.slow]") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_TRACING();
   VerdictRunner eddy;
   eddy.expect(255, simulate_seed_1 + "-w echo --node-count 2 --time-limit 2" +
                        bin("echo_slips.py") + "two_crashes");
@@ -185,7 +180,7 @@ TEST_CASE("a value that the naive broadcast loses shrinks to one operation") {
 }
 
 TEST_CASE("closing a socket wakes its peer at a time that the seed decides") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_REPEATABLE_TRACING();
   VerdictRunner eddy;
   std::set<std::string> runs;
   for (int i = 0; i < 3; ++i) {
@@ -216,7 +211,7 @@ TEST_CASE("words that are not options go to the node, as in Maelstrom") {
 }
 
 TEST_CASE("after the faults, a strict test requires every node to accept a write") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_TRACING();
   VerdictRunner eddy;
   const std::string counter = simulate_seed_1 +
                               "--no-shrink -w g-counter --node-count 2 --concurrency 2n --latency "
@@ -236,7 +231,7 @@ TEST_CASE("after the faults, a strict test requires every node to accept a write
 }
 
 TEST_CASE("final operations are retried, unless the test is Maelstrom's") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_TRACING();
   VerdictRunner eddy;
   eddy.expect(0, simulate_seed_1 +
                      "--strict -w lin-kv --node-count 1 --concurrency 2n --time-limit 3" +
@@ -248,7 +243,7 @@ TEST_CASE("final operations are retried, unless the test is Maelstrom's") {
 }
 
 TEST_CASE("a write that timed out may take effect between two final reads") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_TRACING();
   VerdictRunner eddy;
   eddy.expect(0, simulate_seed_1 +
                      "--strict -w txn-rw-register --node-count 2 --concurrency 4n --time-limit 3 "
@@ -287,7 +282,7 @@ TEST_CASE("a strict check needs a final read, and any check a complete history")
 }
 
 TEST_CASE("a harmless habit is a note, and hides no bug") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_TRACING();
   VerdictRunner eddy;
   const std::string log =
       simulate_seed_1 + "--strict -w kafka --node-count 1 --rate 20" + bin("log_slips.py");
@@ -299,7 +294,7 @@ TEST_CASE("a harmless habit is a note, and hides no bug") {
 }
 
 TEST_CASE("fuzzing and shrinking look past a harmless habit", "[.slow]") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_TRACING();
   VerdictRunner eddy;
   eddy.expect(1, fuzz_seed_1 + "-w kafka --node-count 1 --nemesis pause --seeds 4" +
                      bin("log_slips.py") + "drops_commit_of_0");
@@ -313,7 +308,7 @@ TEST_CASE("fuzzing and shrinking look past a harmless habit", "[.slow]") {
 }
 
 TEST_CASE("the first line has the facts, and the trace has the operations") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_TRACING();
   VerdictRunner eddy;
   eddy.expect(1,
               fuzz_seed_1 + "--no-shrink -w txn-rw-register --node-count 2" + bin("lonely_txn.py"));
@@ -322,8 +317,8 @@ TEST_CASE("the first line has the facts, and the trace has the operations") {
     eddy.expect_output("of " + node + ": ok txn [[\"r\",");
 
   eddy.expect(1,
-              "test --simulate --seed 10 --no-shrink -w g-counter --node-count 3 --concurrency 3n "
-              "--time-limit 1 --rate 10" +
+              "test --simulate --seed 1 --seeds 100 --jobs 1 --no-shrink -w g-counter "
+              "--node-count 3 --concurrency 3n --time-limit 1 --rate 10" +
                   bin("counter_per_node.py"));
   eddy.expect_line("why", " a stale read");
 
@@ -392,7 +387,7 @@ TEST_CASE("the mistakes of published solutions are found, and the output has the
 }
 
 TEST_CASE("a node that fails to start, or dies, is described by what it read, sent and logged") {
-  if (!can_run_python_in_virtual_time()) return;
+  NEEDS_TRACING();
   VerdictRunner eddy;
   const std::string test = simulate_seed_1 + "--no-shrink --node-count 1 --time-limit 1 ";
   const std::string echo = test + "-w echo" + bin("echo_slips.py");

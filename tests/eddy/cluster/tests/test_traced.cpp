@@ -10,7 +10,7 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 
 using namespace eddy;
 using glomers::Json;
@@ -75,6 +75,7 @@ const std::string echo = "for line in sys.stdin: say(json.loads(line)['body'])";
 }  // namespace
 
 TEST_CASE("a timerfd counts its expirations, and keeps its clock and its flags") {
+  NEEDS_TRACING();
   TracedNodes nodes({R"(
 file = libc.timerfd_create(time.CLOCK_REALTIME, os.O_NONBLOCK | os.O_CLOEXEC)
 setting = (ctypes.c_long * 4)(10, 0, int(time.time()) + 10, 0)
@@ -89,6 +90,7 @@ time.sleep(1e9))"});
 }
 
 TEST_CASE("gettimeofday reads the virtual clock, and takes no longer than clock_gettime") {
+  NEEDS_TRACING();
   const auto seconds_with = [](const std::string& call) {
     return seconds_of("now = (ctypes.c_long * 2)()\nfor _ in range(10): " + call +
                       "\nassert abs(now[0] + now[1] / unit - time.time()) < 1e-5");
@@ -98,11 +100,13 @@ TEST_CASE("gettimeofday reads the virtual clock, and takes no longer than clock_
 }
 
 TEST_CASE("listing a directory outside the node's own does not affect its clock") {
+  NEEDS_TRACING();
   const std::string read_clock = "for _ in range(20): time.time()";
   CHECK(seconds_of(read_clock + "; os.listdir('/')") == seconds_of(read_clock));
 }
 
 TEST_CASE("every kind of wait takes virtual time") {
+  NEEDS_TRACING();
   for (const char* const wait : {
            "time.sleep(3600)",
            "select.select([], [], [], 3600)",
@@ -144,12 +148,14 @@ TEST_CASE("every kind of wait takes virtual time") {
 }
 
 TEST_CASE("a signal ends a child that sleeps") {
+  NEEDS_TRACING();
   CHECK(seconds_of("child = subprocess.Popen(['sleep', '3600'])\ntime.sleep(1)\n"
                    "signal.pidfd_send_signal(os.pidfd_open(child.pid), signal.SIGTERM)\n"
                    "child.wait()") < 2);
 }
 
 TEST_CASE("any thread may replace the program") {
+  NEEDS_TRACING();
   TracedNodes nodes(
       {"threading.Thread(target=os.execlp, args=('sh', 'sh', '-c', 'exit 5')).start()\n"
        "time.sleep(1e9)"});
@@ -157,6 +163,7 @@ TEST_CASE("any thread may replace the program") {
 }
 
 TEST_CASE("a program that spins makes progress") {
+  NEEDS_TRACING();
   for (const auto& [work, least, most] : {
            std::tuple("while time.monotonic() < start + 1: pass", 1., 1.1),
            // As .NET does when it starts.
@@ -196,6 +203,7 @@ TEST_CASE("a program that spins makes progress") {
 }
 
 TEST_CASE("a program that polls its input without waiting reads it at once") {
+  NEEDS_TRACING();
   TracedNodes nodes({"while True:\n  if select.select([sys.stdin], [], [], 0)[0]: say(input())"});
   nodes.run_for(60s);
   nodes.hosts[0]->deliver({"c1", "n0", {}});
@@ -204,6 +212,7 @@ TEST_CASE("a program that polls its input without waiting reads it at once") {
 }
 
 TEST_CASE("a thread that only repeats a tiny sleep backs off, and still reads its input at once") {
+  NEEDS_TRACING();
   CHECK(seconds_of("for _ in range(100): time.sleep(0)") < 0.2);
   TracedNodes nodes(
       {"polls, tiny, unread = 0, (ctypes.c_long * 2)(0, 20_000), ctypes.c_int()\n"
@@ -223,6 +232,7 @@ TEST_CASE("a thread that only repeats a tiny sleep backs off, and still reads it
 }
 
 TEST_CASE("the same seed gives the same run, and another one another") {
+  NEEDS_REPEATABLE_TRACING();
   const std::string program =
       "import random\n"
       "say([os.listdir(), os.listdir(os.environ['TMPDIR']), list(os.environ)])\n"
@@ -245,6 +255,7 @@ TEST_CASE("the same seed gives the same run, and another one another") {
 }
 
 TEST_CASE("a read that sleeps in the kernel returns the first message alone in each run") {
+  NEEDS_TRACING();
   // Deno reads a duplicate of its standard input, so the tracer does not emulate the wait.
   TracedNodes nodes({"file = os.dup(0)\nwhile True: say(os.read(file, 65536).count(b'\\n'))"});
   nodes.run_for(1s);
@@ -257,8 +268,8 @@ TEST_CASE("a read that sleeps in the kernel returns the first message alone in e
 }
 
 TEST_CASE("nodes need not measure the frequency of the cycle counter") {
-  if (!std::filesystem::exists("/sys/devices/system/cpu/cpu0")) return;  // a chroot without /sys
-  if (!why_not_repeatable().empty()) return;
+  NEEDS_REPEATABLE_TRACING();
+  SKIP_UNLESS(fs::exists("/sys/devices/system/cpu/cpu0"), "/sys is not mounted");
   TracedNodes nodes(
       {"say(open('/sys/devices/system/cpu/cpu0/tsc_freq_khz').read()); time.sleep(1e9)"});
   nodes.run_for(1s);
@@ -266,6 +277,7 @@ TEST_CASE("nodes need not measure the frequency of the cycle counter") {
 }
 
 TEST_CASE("what a thread changes while it spins looks the same in each run") {
+  NEEDS_TRACING();
   const auto log = [] {
     TracedNodes nodes({"os.execv('" SPINNING_PROGRAM "', ['spin'])"});
     nodes.run_for(400ms);
@@ -277,6 +289,7 @@ TEST_CASE("what a thread changes while it spins looks the same in each run") {
 }
 
 TEST_CASE("a thread that computes is not taken for one that busy-waits") {
+  NEEDS_TRACING();
   // The interpreter has the same registers again and again, as it counts in memory.
   TracedNodes nodes(
       {"import itertools\n"
@@ -289,6 +302,7 @@ TEST_CASE("a thread that computes is not taken for one that busy-waits") {
 }
 
 TEST_CASE("the files of the system do not decide a run") {
+  NEEDS_TRACING();
   const auto log = [](const std::string& reads) {
     TracedNodes nodes(
         {"file = os.open('/proc/self/mountinfo', os.O_RDONLY)\n"
@@ -304,6 +318,7 @@ TEST_CASE("the files of the system do not decide a run") {
 }
 
 TEST_CASE("a note names what the seed does not decide") {
+  NEEDS_TRACING();
   for (const auto& [program, note] : {
            std::pair("open('/proc/sys/kernel/random/uuid').read()", "random/uuid"),
            std::pair("timer = ctypes.c_void_p()\n"
@@ -319,6 +334,7 @@ TEST_CASE("a note names what the seed does not decide") {
 }
 
 TEST_CASE("a paused node stands still, and a node's clock can run too fast") {
+  NEEDS_TRACING();
   TracedNodes nodes({"while True: time.sleep(1); say(time.monotonic())"});
   nodes.run_for(10'500ms);
   CHECK(nodes.said.size() == 10);
@@ -334,6 +350,7 @@ TEST_CASE("a paused node stands still, and a node's clock can run too fast") {
 }
 
 TEST_CASE("nodes read their input, and can be killed and started again") {
+  NEEDS_TRACING();
   TracedNodes nodes({echo});
   for (int life = 0; life < 3; ++life) {
     nodes.hosts[0]->deliver({"c1", "n0", {{"type", "echo"}, {"life", life}}});
@@ -345,6 +362,7 @@ TEST_CASE("nodes read their input, and can be killed and started again") {
 }
 
 TEST_CASE("a power failure discards what a node has written, unless it has synced it") {
+  NEEDS_TRACING();
   // Each file starts as 200 synced pages of "o", and is then overwritten with "n". A power failure
   // rarely keeps all of its 1,600 sectors, and with this seed it does not.
   TracedNodes nodes({R"py(
@@ -403,6 +421,7 @@ time.sleep(1e9))py"},
 }
 
 TEST_CASE("a node sees the real files outside its directory, and a note says if it writes there") {
+  NEEDS_TRACING();
   const TemporaryDirectory outside;
   TracedNodes nodes({"outside = '" + outside.path().string() + R"py('
 os.mkdir(outside + "/old"); os.rename(outside + "/old", outside + "/new")
@@ -416,6 +435,7 @@ time.sleep(1e9))py"},
 }
 
 TEST_CASE("a note says if a node relies on files whose directory it never syncs") {
+  NEEDS_TRACING();
   const std::string file = "os.fsync(os.open('log', os.O_CREAT | os.O_WRONLY))\n";
   TracedNodes nodes({file + echo, file + "os.fsync(os.open('.', os.O_RDONLY))\n" + echo, echo}, 1,
                     true);
@@ -426,13 +446,15 @@ TEST_CASE("a note says if a node relies on files whose directory it never syncs"
 }
 
 TEST_CASE("a directory that eddy cannot read is an error if the power may fail") {
-  if (geteuid() == 0) return;  // root reads everything
+  NEEDS_TRACING();
+  SKIP_UNLESS(geteuid() != 0, "root can read every directory");
   const std::string failure = TracedNodes({"os.mkdir('closed', 0); os.sync()"}, 1, true).failure();
   CHECK(contains(failure, "node n0 has a file or directory"));
   CHECK(contains(failure, "closed: Permission denied"));
 }
 
 TEST_CASE("a program that breaks off ends the test with the cause") {
+  NEEDS_TRACING();
   const auto failure = [](const std::string& program) {
     return TracedNodes({echo, program}).failure();
   };
@@ -451,11 +473,13 @@ TEST_CASE("a program that breaks off ends the test with the cause") {
 }
 
 TEST_CASE("a program that only computes ends the test", "[computes]") {
+  NEEDS_TRACING();
   CHECK(contains(TracedNodes({echo, "while True: pass"}).failure(),
                  "node n1 appears to be in an infinite loop"));
 }
 
 TEST_CASE("a node that prints without a pause is slowed down, and still replies") {
+  NEEDS_TRACING();
   TracedNodes nodes(
       {"def log():\n  while True: os.write(2, b'waiting\\n')\n"
        "threading.Thread(target=log).start()\n" +
@@ -468,6 +492,7 @@ TEST_CASE("a node that prints without a pause is slowed down, and still replies"
 }
 
 TEST_CASE("a process with several threads ends at the same time in each run") {
+  NEEDS_TRACING();
   for (const std::string end : {"os._exit(3)", "os.abort()"}) {
     std::set<Time> times;
     for (int run = 0; run < 6; ++run) {
@@ -484,6 +509,7 @@ TEST_CASE("a process with several threads ends at the same time in each run") {
 }
 
 TEST_CASE("no child of a node outlives it") {
+  NEEDS_TRACING();
   const std::string marker = "outlived-" + std::to_string(getpid());
   {
     TracedNodes nodes({"subprocess.Popen(['python3', '-c', 'import time; time.sleep(1e9)', '" +

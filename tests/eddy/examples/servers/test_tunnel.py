@@ -142,14 +142,20 @@ def obstacle():
     return re.search("(this system (forbids|does not permit)|this run may not be).*", output)
 
 
-def skip_if_forbidden():
+def skip(tests, reason):
+    """Skips a class of tests, and prints the line that ctest looks for."""
+    print(f"SKIPPED: {tests.__name__}: {reason}", flush=True)
+    raise unittest.SkipTest(reason)
+
+
+def skip_if_forbidden(tests):
     """Skips the tests unless the system lets eddy trace the tunnel and repeat a run."""
     if obstacle():
-        raise unittest.SkipTest(obstacle()[0])
+        skip(tests, obstacle()[0])
 
 
 class NodeTest(unittest.TestCase):
-    setUpClass = staticmethod(skip_if_forbidden)
+    setUpClass = classmethod(skip_if_forbidden)
 
     def start_node(self, server):
         """Returns a node that has replied to `init`. Its server is a shell command."""
@@ -195,16 +201,16 @@ class NodeTest(unittest.TestCase):
         self.assertEqual(node.stderr.readline(), "sh exited with status 7\n")
 
     def test_names_the_setting_that_forbids_namespaces(self):
-        script = ("echo 0 >/proc/sys/user/max_user_namespaces && "  # only inside this namespace
-                  f"exec {sys.executable} -Bc 'import tunnel; tunnel.Node([])'")
-        node = subprocess.run(["unshare", "--map-root-user", "sh", "-c", script], cwd=HERE,
-                              capture_output=True, text=True)
+        script = ("print(0, file=open('/proc/sys/user/max_user_namespaces', 'w'), flush=True);"
+                  "import tunnel; tunnel.Node([])")  # the limit applies only inside this namespace
+        node = subprocess.run(["unshare", "--map-root-user", sys.executable, "-Bc", script],
+                              cwd=HERE, capture_output=True, text=True)
         self.assertEqual(node.returncode, 1)
         self.assertRegex(node.stderr, "forbids user namespaces.*sysctl user.max_user_namespaces=")
 
 
 class ConnectionTest(unittest.TestCase):
-    setUpClass = staticmethod(skip_if_forbidden)
+    setUpClass = classmethod(skip_if_forbidden)
 
     def run_eddy(self, *options):
         """Requires a valid test, and returns its history."""

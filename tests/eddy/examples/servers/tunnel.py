@@ -39,6 +39,12 @@ TIMEOUT_S = 3.0  # how long segments may go unacknowledged before the connection
 MAX_REPLY_DELAY_S = 4.0  # a client leaves after 5 s, and a reply to it would then silence the node
 
 
+def find_program(name):
+    """Looks in bin/ beside this file, which setup_real_software.sh fills, and then on the PATH."""
+    unpacked = os.path.join(os.path.dirname(__file__), "bin")
+    return shutil.which(name, path=unpacked) or shutil.which(name)
+
+
 class Node:
     """One server, and the tunnel to its peers. Create it before starting any thread.
 
@@ -77,7 +83,7 @@ class Node:
         Its output goes to the node's log. Its environment has the keyword arguments and a few fixed
         variables, but none of the user's: even their length can change what a seed does.
         """
-        program = shutil.which(command[0])
+        program = find_program(command[0])
         if not program:
             sys.exit(f"cannot find {command[0]}: install it, or add its directory to PATH")
         from_eddy = os.environ.keys() & {"LANG", "TZ", "TMPDIR", "JAVA_TOOL_OPTIONS"}

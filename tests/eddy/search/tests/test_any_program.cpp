@@ -10,7 +10,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 #include "tests/eddy/run/run.hpp"
 #include "tests/eddy/search/process_pool.hpp"
 #include "tests/eddy/search/seeds.hpp"
@@ -21,29 +21,19 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// A directory for what the compilers write.
-struct Directory {
-  fs::path path = fs::temp_directory_path() / ("any-program-" + std::to_string(getpid()));
-  Directory() { fs::create_directories(path); }
-  ~Directory() { fs::remove_all(path); }
-};
-
-/// Whether the command succeeds; else the test says that something is left out.
-bool succeeds(const Strings& command) {
-  if (command_succeeds(command)) return true;
-  WARN("left out, as this fails: " << join(command, " "));
+/// Returns whether a language's tool runs. If not, reports that the tests of it are skipped.
+bool has_tool(const std::string& tool) {
+  if (command_succeeds({tool, tool == "go" ? "version" : "--version"})) return true;
+  report_skip(tool + " is not installed");
   return false;
 }
 
-bool can_trace() {
-  const std::string obstacle = why_not_traced("/bin/sh");
-  if (!obstacle.empty()) WARN("left out: " << obstacle);
-  return obstacle.empty();
-}
-
-Strings go_node(const Directory& directory, const std::string& source = "node.go") {
-  return {"GOCACHE=" BUILD "/go-cache", "go", "build", "-o", directory.path / "node",
-          PROGRAMS "/" + source};
+/// Compiles a program, and returns its path.
+fs::path go_node(const TemporaryDirectory& directory, const std::string& source = "node.go") {
+  const fs::path node = directory.path() / "node";
+  const std::string cache = "GOCACHE=" BUILD "/go-cache";
+  REQUIRE(command_succeeds({cache, "go", "build", "-o", node, PROGRAMS "/" + source}));
+  return node;
 }
 
 TestOptions test_of(const std::string& workload, const fs::path& bin) {
@@ -102,11 +92,12 @@ void check_repeats(TestOptions options) {
 }  // namespace
 
 TEST_CASE("classic bugs of a node in Python show within 50 seeds", "[.slow]") {
-  if (can_trace()) find_bugs(PROGRAMS "/node.py");
+  NEEDS_TRACING();
+  find_bugs(PROGRAMS "/node.py");
 }
 
 TEST_CASE("a power failure takes what was not synced", "[.slow]") {
-  if (!can_trace()) return;
+  NEEDS_TRACING();
   // For SQLite this is what its documentation says
   // (https://sqlite.org/pragma.html#pragma_synchronous).
   const std::pair<std::string, bool> loses_values[] = {
@@ -142,28 +133,30 @@ TEST_CASE("a power failure takes what was not synced", "[.slow]") {
 }
 
 TEST_CASE("classic bugs of a node in Go show within 50 seeds", "[.slow]") {
-  const Directory directory;
-  if (can_trace() && succeeds(go_node(directory))) find_bugs(directory.path / "node");
+  NEEDS_TRACING();
+  const TemporaryDirectory directory;
+  if (has_tool("go")) find_bugs(go_node(directory));
 }
 
 TEST_CASE("a seed gives the same history in every language", "[.slow]") {
-  if (!can_trace()) return;
-  const Directory directory;
+  NEEDS_REPEATABLE_TRACING();
+  const TemporaryDirectory directory;
   TestOptions python = test_of("broadcast", PROGRAMS "/node.py");
   python.node_arguments = {"none"};
   check_repeats(python);
   TestOptions files = test_of("broadcast", PROGRAMS "/files.py");
   files.node_arguments = {"rename"};
   check_repeats(files);
-  if (succeeds(go_node(directory))) {
-    python.bin = directory.path / "node";
+  if (has_tool("go")) {
+    python.bin = go_node(directory);
     check_repeats(python);
   }
-  if (succeeds({"node", "--version"})) check_repeats(test_of("echo", PROGRAMS "/echo.js"));
-  if (succeeds({"ruby", "--version"})) check_repeats(test_of("echo", PROGRAMS "/echo.rb"));
-  if (succeeds({"javac", "-d", directory.path, PROGRAMS "/Echo.java"})) {
-    const fs::path script = directory.path / "java";
-    std::ofstream(script) << "#!/bin/sh\nexec java -cp " << shell_quote(directory.path)
+  if (has_tool("node")) check_repeats(test_of("echo", PROGRAMS "/echo.js"));
+  if (has_tool("ruby")) check_repeats(test_of("echo", PROGRAMS "/echo.rb"));
+  if (has_tool("javac")) {
+    REQUIRE(command_succeeds({"javac", "-d", directory.path(), PROGRAMS "/Echo.java"}));
+    const fs::path script = directory.path() / "java";
+    std::ofstream(script) << "#!/bin/sh\nexec java -cp " << shell_quote(directory.path())
                           << " Echo\n";
     fs::permissions(script, fs::perms::owner_all);
     check_repeats(test_of("echo", script));
@@ -171,9 +164,10 @@ TEST_CASE("a seed gives the same history in every language", "[.slow]") {
 }
 
 TEST_CASE("the variables of the shell do not decide the run of a Go node", "[.slow]") {
-  const Directory directory;
-  if (!can_trace() || !succeeds(go_node(directory))) return;
-  TestOptions options = test_of("broadcast", directory.path / "node");
+  NEEDS_REPEATABLE_TRACING();
+  const TemporaryDirectory directory;
+  if (!has_tool("go")) return;
+  TestOptions options = test_of("broadcast", go_node(directory));
   options.rate = 200;  // enough to collect garbage
   options.node_arguments = {"none"};
   const std::string first = history_of(options);
@@ -183,9 +177,10 @@ TEST_CASE("the variables of the shell do not decide the run of a Go node", "[.sl
 }
 
 TEST_CASE("a Go node that busy-waits passes, with a note", "[.slow]") {
-  const Directory directory;
-  if (!can_trace() || !succeeds(go_node(directory, "busy.go"))) return;
-  TestOptions options = test_of("echo", directory.path / "node");
+  NEEDS_TRACING();
+  const TemporaryDirectory directory;
+  if (!has_tool("go")) return;
+  TestOptions options = test_of("echo", go_node(directory, "busy.go"));
   options.rate = 5;
   options.availability = 1;
   const TrialResult results = run_trial(options).result;
@@ -194,7 +189,7 @@ TEST_CASE("a Go node that busy-waits passes, with a note", "[.slow]") {
 }
 
 TEST_CASE("a sweep that passes says if its seeds may not repeat") {
-  if (!can_trace()) return;
+  NEEDS_TRACING();
   TestOptions options = test_of("broadcast", "/bin/sh");
   options.time_limit_s = 1;
   options.node_arguments = {"-c", "head /proc/sys/kernel/random/uuid >&2; exec \"$0\"",
@@ -205,16 +200,16 @@ TEST_CASE("a sweep that passes says if its seeds may not repeat") {
 }
 
 TEST_CASE("a seed's verdict does not depend on its place in a search") {
-  if (!can_trace()) return;
+  NEEDS_TRACING();
   TestOptions options = test_of("lin-kv", PROGRAMS "/exits_when_idle.py");
   const SeedTests tests = {resolve(options), SearchKind::fuzz, 1};
   CHECK(search_seeds(tests, {.seeds = 3, .keep_going = true}).failed.size() == 3);
 }
 
 TEST_CASE("replies of nodes with the same data may have different ids") {
-  if (!can_trace()) return;
-  const Directory directory;
-  const fs::path node = directory.path / "node.py";
+  NEEDS_TRACING();
+  const TemporaryDirectory directory;
+  const fs::path node = directory.path() / "node.py";
   std::ofstream(node) << R"py(#!/usr/bin/env python3
 import json, os, sys
 msg_id = os.getpid()

@@ -3,7 +3,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 #include "tests/eddy/search/explore/explorer.hpp"
 #include "tests/eddy/search/explore/schedule.hpp"
 
@@ -148,17 +148,13 @@ TEST_CASE("a schedule that leaves nothing to judge is inconclusive") {
 }
 
 TEST_CASE("a deaf node receives nothing from others, and a mute one sends nothing") {
-  using Links = std::set<std::string>;
-  CHECK(links_used("regular") == Links{"n0 to n1", "n1 to n0"});
+  CHECK(links_used("regular") == std::set<std::string>{"n0 to n1", "n1 to n0"});
   CHECK(links_used("2:deaf") != links_used("2:mute"));
   CHECK(links_used("2:deaf").size() == 1);
 }
 
 TEST_CASE("programs in any language are explored") {
-  if (const std::string obstacle = why_not_traced("/bin/sh"); !obstacle.empty()) {
-    WARN("left out: " << obstacle);
-    return;
-  }
+  NEEDS_TRACING();
   ExploredTest test = tiny("broadcast", "n0 broadcast 1", 2, {"loss", "slow"});
   test.options.strict = false;
   test.options.bin = PROGRAMS "/node.py";

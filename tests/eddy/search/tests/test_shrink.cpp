@@ -9,7 +9,7 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/os.hpp"
-#include "tests/eddy/cluster/traced/traced_loop.hpp"
+#include "tests/eddy/cluster/tests/test_tracing.hpp"
 #include "tests/eddy/report/diagnosis.hpp"
 #include "tests/eddy/report/terminal.hpp"
 #include "tests/eddy/run/run.hpp"
@@ -144,7 +144,7 @@ TEST_CASE("shrinking stops when it has done the allowed work") {
 }
 
 TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
-  if (!why_not_traced("/bin/sh").empty()) return;
+  NEEDS_TRACING();
   TestOptions options = failing("broadcast", "");
   options.bin = PROGRAMS "/node.py";
   options.lockstep = false;
@@ -161,7 +161,7 @@ TEST_CASE("a test of processes is shrunk in a few trials", "[.slow]") {
 
 TEST_CASE("a race between requests to a service is shrunk to a few operations on one node",
           "[.slow]") {
-  if (!why_not_traced("/bin/sh").empty()) return;
+  NEEDS_TRACING();
   TestOptions options = failing("kafka", "");
   options.bin = PROGRAMS "/kafka_race.py";
   options.lockstep = false;
@@ -178,7 +178,7 @@ TEST_CASE("a race between requests to a service is shrunk to a few operations on
 }
 
 TEST_CASE("a race in a long test is shrunk without repeating its beginning", "[.slow]") {
-  if (!why_not_traced("/bin/sh").empty()) return;
+  NEEDS_TRACING();
   TestOptions options = failing("kafka", "");
   options.bin = PROGRAMS "/kafka_race.py";
   options.lockstep = false;
@@ -203,7 +203,7 @@ TEST_CASE("a race in a long test is shrunk without repeating its beginning", "[.
 }
 
 TEST_CASE("a process draws the same random numbers for an operation if others are removed") {
-  if (!why_not_traced("/bin/sh").empty()) return;
+  NEEDS_TRACING();
   TestOptions options = failing("g-counter", "");
   options.bin = COMPATIBILITY_PROGRAMS "/uuid_ids.py";
   options.lockstep = false;
