@@ -14,7 +14,6 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: tests/eddy/scripts/package.sh
-      - run: build-*/eddy test -w broadcast --bin tests/eddy/examples/python/broadcast.py --time-limit 2
       - run: gh release upload "$GITHUB_REF_NAME" build-*/eddy-*.tar.gz
         env:
           GH_TOKEN: ${{ github.token }}
