@@ -4,18 +4,20 @@
 #include <utility>
 
 #include "glomers/time.hpp"
+
 namespace glomers {
 
 /// Estimates a round-trip time and its variation as TCP does (RFC 6298), but starts from a small
 /// variation, and leaves the bounds of a timeout to the caller.
 class RttEstimator {
  public:
-  void add(Time sample) {
+  /// If a round trip yields many samples, each must weigh less (RFC 7323, appendix G).
+  void add(Time sample, std::int64_t samples_per_rtt = 1) {
     // Clock drift can make a sample negative, and a paused process can make it huge.
     sample = std::clamp<Time>(sample, 0s, 2 * srtt_ + 1s);
     if (std::exchange(is_first_, false)) srtt_ = sample;
-    rttvar_ += (std::chrono::abs(sample - srtt_) - rttvar_) / 4;
-    srtt_ += (sample - srtt_) / 8;
+    rttvar_ += (std::chrono::abs(sample - srtt_) - rttvar_) / (4 * samples_per_rtt);
+    srtt_ += (sample - srtt_) / (8 * samples_per_rtt);
   }
 
   Time srtt() const { return srtt_; }

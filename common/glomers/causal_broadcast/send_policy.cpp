@@ -72,7 +72,7 @@ void SendPolicy::receive(Peer& peer, const Batch& batch, const Status& status,
     node_.log("caught up with " + id_of(peer) + "; entries: " + std::to_string(entries.size()));
   if (batch.entries) peer.reply_due = std::min(peer.reply_due, now + reply_time_);
   if (status.echo && link.is_for_this_incarnation(batch))
-    rtt_.add(now - started_at_ - from_wire(*status.echo));
+    rtt_.add(now - started_at_ - from_wire(*status.echo), is_own_hub() ? std::ssize(peers_) : 1);
   receive_status(peer, status);
 
   // Progress restarts the timeout. The hub is watched until it is quiet.
