@@ -97,16 +97,21 @@ void find_timeouts(const History& history, CheckResult& causes) {
                                  timeouts.size(), totals[first.f], first.f, join(nodes, ", "))));
 }
 
-/// Finds events that fail no test, but may explain why one fails.
-void find_causes(const History& history, CheckResult& causes) {
-  for (const Op& op : history) {
-    const std::string text = op.error_text() + '.';
-    if (op.had_uncorrelated_reply()) causes.add_harmless("uncorrelated-reply", mention(op, text));
+/// These fail no test, but may explain why one fails.
+void find_uncorrelated_replies(const History& history, CheckResult& causes) {
+  for (const Op& op : history)
+    if (op.had_uncorrelated_reply())
+      causes.add_harmless("uncorrelated-reply", mention(op, op.error_text() + '.'));
+}
+
+/// Returns whether there are any.
+bool find_refused_commits(const History& history, CheckResult& result) {
+  for (const Op& op : history)
     if (op.f == "poll" && op.extra.contains("commits") && op.error.is_array() &&
         !op.has_error(malformed_reply))
-      causes.add_harmless("refused-commit",
-                          "the poll by " + client_of(op) + " was discarded: " + text);
-  }
+      result.add_harmless("refused-commit", Sentence("the poll by {} was discarded: {}.",
+                                                     client_of(op), op.error_text()));
+  return result.count("refused-commit") > 0;
 }
 
 /// Removes the findings that only say that data is absent.
@@ -218,11 +223,13 @@ HistoryResult check_history(const Checker& checker, const History& whole_history
       !checks.contains(budget_check))
     workload.add_strict_only("no-operations",
                              "no operation completed, so there is nothing to check.");
-  find_causes(history, checks[causes_source]);
+  find_uncorrelated_replies(history, checks[causes_source]);
+  // The clients of a strict test recover from a refused commit, so there it explains nothing.
+  const bool refuses_commits =
+      find_refused_commits(history, strict && trial ? workload : checks[causes_source]);
   if (!facts.was_explored) find_timeouts(history, checks[causes_source]);
 
-  results.passes_maelstrom =
-      workload.verdict() == Verdict::valid && checks[causes_source].count("refused-commit") == 0;
+  results.passes_maelstrom = workload.verdict() == Verdict::valid && !refuses_commits;
   if (strict) set_strict_only(workload, false);
   results.verdict = workload.verdict();
   for (auto& [name, result] : checks) {

@@ -21,16 +21,19 @@ bool is_routine(const std::string& line) {
          (contains(line, " Node ") && line.ends_with(" initialized"));
 }
 
-/// Whether the line has the exact form in which a sanitizer or Go's race detector begins a report.
-bool begins_sanitizer_report(const std::string& line, const std::string& previous) {
-  static const std::regex race(R"(WARNING: (DATA RACE|ThreadSanitizer: .* \(pid=\d+\)))");
-  static const std::regex other(
-      R"((==\d+== ?(ERROR|WARNING): \w+Sanitizer|)"
+/// Whether the line has the exact form in which a sanitizer begins a report.
+bool begins_sanitizer_report(const std::string& line) {
+  static const std::regex title(
+      R"(WARNING: ThreadSanitizer: .* \(pid=\d+\)|(==\d+== ?(ERROR|WARNING): \w+Sanitizer|)"
       R"([^:]+\.(c|cc|cpp|cxx|h|hh|hpp|tcc):\d+:\d+: runtime error): .*)");
   constexpr std::size_t max_bytes = 1000;  // std::regex is slow and recursive
-  if (previous == "==================") return std::regex_match(line.substr(0, max_bytes), race);
   return (contains(line, "Sanitizer") || contains(line, "runtime error")) &&
-         std::regex_match(line.substr(0, max_bytes), other);
+         std::regex_match(line.substr(0, max_bytes), title);
+}
+
+/// Whether these two lines begin a report of Go's race detector.
+bool begins_race_report(const std::string& title, const std::string& access) {
+  return title == "WARNING: DATA RACE" && contains(access, " at 0x") && contains(access, " by ");
 }
 
 /// Returns the place in the source that a line of a stack trace names, or "".
@@ -53,7 +56,7 @@ bool is_exception(const std::string& line) {
 bool is_error(const std::string& line) {
   for (const char* start : {"fatal error: ", "error: ", "  what(): ", "Exception in thread "})
     if (line.starts_with(start)) return true;
-  return is_exception(line) || begins_sanitizer_report(line, "") ||
+  return is_exception(line) || begins_sanitizer_report(line) ||
          contains(line, "broken invariant: ") ||
          (contains(line, "ssertion ") && !line.starts_with(' '));
 }
@@ -105,9 +108,11 @@ void NodeLog::write(std::string_view text) {
     if (first_exception_.empty() && uncaught != std::string::npos)
       first_exception_ = line.substr(uncaught);
     if (first_exception_.empty() && is_exception(line)) first_exception_ = line;
-    if (sanitizer_report_.empty() &&
-        begins_sanitizer_report(line, last_lines_.empty() ? "" : last_lines_.back()))
-      sanitizer_report_ = abbreviate(line);
+    if (sanitizer_report_.empty()) {
+      if (begins_sanitizer_report(line)) sanitizer_report_ = abbreviate(line);
+      if (!last_lines_.empty() && begins_race_report(last_lines_.back(), line))
+        sanitizer_report_ = last_lines_.back();
+    }
     if (!sanitizer_report_.empty() && report_place_.empty() && !contains(line, "/runtime/") &&
         !contains(line, "sanitizer"))
       report_place_ = place_in(line);

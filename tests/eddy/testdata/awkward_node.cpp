@@ -108,7 +108,8 @@ void install_counter(Node& node) {
 /// none, and none that is younger than 4 s. The last commit wins, even if it is lower.
 class StingyLogs {
  public:
-  explicit StingyLogs(Node& node) : node_(node) {
+  /// Only one poll in every `poll_period` may return anything.
+  StingyLogs(Node& node, int poll_period) : node_(node), poll_period_(poll_period) {
     for (const char* type : {"send", "poll", "commit_offsets", "list_committed_offsets"})
       serve(node, type, std::bind_front(&StingyLogs::forward, this));
     node.on("forward", [this](const Message& message) {
@@ -143,6 +144,7 @@ class StingyLogs {
 
   Json poll(const Json& offsets) {
     Json messages = Json::object();
+    if (++polls_ % poll_period_ != 0) return messages;
     std::uint64_t room = node_.random().below(3);
     for (const auto& [key, from] : offsets.items()) {
       if (node_.random().chance(0.2)) continue;
@@ -162,6 +164,8 @@ class StingyLogs {
   };
 
   Node& node_;
+  int poll_period_;
+  int polls_ = 0;
   std::map<std::string, std::map<int, Record>> logs_;
   int last_offset_ = 0;
   Json committed_ = Json::object();
@@ -198,7 +202,7 @@ int main(int argc, char** argv) {
     done({{"echo", request.at("echo")}, {"msg_id", -1}});
   });
   install_unique_ids(node);
-  StingyLogs logs(node);
+  StingyLogs logs(node, /*poll_period=*/workload == "reluctant-kafka" ? 8 : 1);
   if (workload == "broadcast") install_broadcast(node);
   if (workload == "g-counter") install_counter(node);
   if (workload == "txn-rw-register") install_transactions(node);

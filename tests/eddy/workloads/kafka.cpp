@@ -256,7 +256,7 @@ class LogReader {
   /// A poll may return any prefix, even an empty one, so one empty poll marks the end only if no
   /// later message is known.
   bool has_more(const Json& polled) {
-    constexpr int max_empty_polls = 20;
+    constexpr int max_empty_polls = 100;
     bool is_empty = true;
     for (const auto& [key, offset] : highest_offsets(polled)) {
       remove_reached(unread_, key, offset);

@@ -33,6 +33,15 @@ TEST_CASE("the most awkward correct nodes pass every command") {
   check_correct_nodes(/*seeds=*/2, /*deviations=*/1);
 }
 
+TEST_CASE("many empty polls in a row do not end a log") {
+  CommandLine eddy;
+  const int status = eddy.run(
+      "test --strict --lockstep --seed 1 --no-shrink -w kafka --node-count 1 --concurrency 4 "
+      "--rate 40 --time-limit 30 --bin build/tests/eddy/awkward_node -- reluctant-kafka");
+  INFO(eddy.output());
+  CHECK(status == 0);
+}
+
 TEST_CASE("the most awkward correct nodes pass longer searches", "[.slow]") {
   check_correct_nodes(/*seeds=*/20, /*deviations=*/2);
 }

@@ -360,15 +360,16 @@ TEST_CASE("a log's first report of a race detector or a sanitizer is kept, with 
     return LoggingHost(log).log().sanitizer_report();
   };
   const std::string rule = "==================\n";
-  CHECK(report(rule +
-               "WARNING: DATA RACE\n  runtime.mapassign()\n  /go/runtime/map.go:93\n  /a.go:9\n  "
-               "/a.go:7\n") == "WARNING: DATA RACE at a.go:9");
+  CHECK(report(rule + "WARNING: DATA RACE\nWrite at 0x00c00001c030 by goroutine 7:\n"
+                      "  runtime.mapassign()\n  /go/runtime/map.go:93\n  /a.go:9\n  "
+                      "/a.go:7\n") == "WARNING: DATA RACE at a.go:9");
   CHECK(contains(report(rule + "WARNING: ThreadSanitizer: data race (pid=7)\n"), "data race"));
   CHECK(report("a.cpp:9:5: runtime error: overflow\n") == "a.cpp:9:5: runtime error: overflow");
   CHECK(contains(report("==7==ERROR: AddressSanitizer: heap-use-after-free\n"), "after-free"));
   for (const std::string text :
        {"recovered from panic: runtime error: nil map", "config: runtime error: none",
-        "main.go:12: runtime error: none", "WARNING: DATA RACE",
+        "main.go:12: runtime error: none",
+        "==================\nWARNING: DATA RACE\nis what to look for",
         "ERROR: InputSanitizer: dropped a tag", "test: a.cpp:9:5: runtime error: quoted"})
     CHECK(report(text + '\n') == "");
 }

@@ -210,6 +210,9 @@ TEST_CASE("a poll whose commit was refused comes before messages that nobody pol
   const std::vector<Explanation> found = test.check().explanations;
   CHECK(found[0].kind == "refused-commit");
   CHECK(found[2].kind == "unseen");
+
+  test.options.strict = true;  // its clients recover
+  CHECK(test.check().explanations.at(0).kind != "refused-commit");
 }
 
 TEST_CASE("the rate counts operations that began in the main phase") {

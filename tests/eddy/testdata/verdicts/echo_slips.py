@@ -15,7 +15,8 @@ def echo(b):
     print("got", b, file=sys.stderr, flush=True)
     if "two_crashes" in sys.argv and count == 3: b["typo"]
     if "small_buffer" in sys.argv: sys.exit("error: input buffer is full")
-    if "race" in sys.argv: print("=" * 18 + "\nWARNING: DATA RACE", file=sys.stderr, flush=True)
+    if "race" in sys.argv:
+        print("WARNING: DATA RACE\nWrite at 0x00c00001c030 by goroutine 7:", file=sys.stderr, flush=True)
     if "daemon" in sys.argv and count == 1 and os.fork() == 0:
         os.setsid()
         os.fork()
