@@ -129,7 +129,12 @@ def counter_staleness_ns(history):
 
 
 def register_staleness_ns(history):
-    """A read has missed the writes that began after the write of its value was acknowledged."""
+    """A read has missed the writes that began after the write of its value was acknowledged.
+
+    Only writes that are still read afterwards count, because the others may have lost a conflict.
+    """
+    last_read_ns = {(key, value): op["time"] for op, _ in successes(history)
+                    for kind, key, value in op["value"] if kind == "r"}
     writes = collections.defaultdict(dict)  # by key and value: the times of invocation and acknowledgement
     for op, invoked_ns in successes(history):
         for kind, key, value in op["value"]:
@@ -137,7 +142,8 @@ def register_staleness_ns(history):
                 writes[key][value] = invoked_ns, op["time"]
             elif value is None or value in writes[key]:
                 written_ns = -1 if value is None else writes[key][value][1]
-                yield from (invoked_ns - end for start, end in writes[key].values() if start > written_ns)
+                yield from (invoked_ns - end for missed, (start, end) in writes[key].items()
+                            if start > written_ns and last_read_ns.get((key, missed), -1) >= invoked_ns)
 
 
 def staleness_ms(workload, results, history):

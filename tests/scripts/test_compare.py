@@ -38,7 +38,13 @@ def history(*operations):
             for i, (f, value) in enumerate(operations) for kind in ("invoke", "ok")]
 
 
-for value, expected_ms in (None, 2), (1, 1), (3, 0):
-    counter = history(("add", 1), ("add", 2), ("read", value or 0))
-    register = history(("txn", [["w", 7, 1]]), ("txn", [["w", 7, 3]]), ("txn", [["r", 7, value]]))
-    assert staleness_ms("g-counter", {}, counter) == staleness_ms("txn-rw-register", {}, register) == expected_ms
+def register(*reads):
+    operations = [["w", 7, 1], ["w", 7, 3], *(["r", 7, value] for value in reads)]
+    return history(*(("txn", [operation]) for operation in operations))
+
+
+for value, expected_ms in (0, 2), (1, 1), (3, 0):
+    assert staleness_ms("g-counter", {}, history(("add", 1), ("add", 2), ("read", value))) == expected_ms
+# In the last case, the second write has lost for good.
+for reads, expected_ms in ((None, 3), 1), ((1, 1, 3), 2), ((3, 3), 0), ((1, 1, 1), 0):
+    assert staleness_ms("txn-rw-register", {}, register(*reads)) == expected_ms
