@@ -36,7 +36,7 @@ usage() {
   exit 254
 }
 
-if [[ ${1:-} == --help ]]; then
+if [[ ${1:-} == -h || " $* " == *' --help '* ]]; then
   echo "$help"
   exit 0
 fi

@@ -6,7 +6,7 @@
 #   --only PART,...          run only these parts or challenges: 3,5c
 #   --simple                 run the simple solutions of challenges 3 to 6
 #   --program PART=FILE,...  run other programs: 3c=./gossip,5=./log
-#   --lockstep               run in virtual time, which takes seconds. Other programs need --simulate
+#   --lockstep               run in virtual time, which is much faster. Other programs need --simulate
 # `build/eddy suite --help` lists eddy's other options.
 source "$(dirname "$0")/common.sh"
 
@@ -46,5 +46,5 @@ fi
 "$root/scripts/build.sh" "${targets[@]}"
 status=0
 "${command[@]}" || status=$?
-has_option --json || echo "To let Maelstrom judge, run: scripts/run_all.sh --maelstrom"
+((status == 254)) || has_option --json || echo "To let Maelstrom judge, run: scripts/run_all.sh --maelstrom"
 exit "$status"
