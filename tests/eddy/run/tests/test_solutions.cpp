@@ -209,7 +209,8 @@ TEST_CASE("operations succeed again soon after any fault", "[.slow]") {
 
 TEST_CASE("broadcast meets the limits of 3d and 3e, also on a busy machine", "[.slow]") {
   check_efficiency(efficient_broadcast(0, {}), 400, 600, 1.5);
-  check_efficiency(efficient_broadcast(100, {}), 400, 600, 3);
+  TestOptions busy = efficient_broadcast(100, {});
+  for (busy.seed = 0; busy.seed <= 5; ++busy.seed) check_efficiency(busy, 400, 600, 3.5);
   check_efficiency(efficient_broadcast(0, {"--within-ms", "1800"}), 1000, 2000, 0.39);
 }
 
