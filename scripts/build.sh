@@ -20,6 +20,8 @@ scripts/setup.sh
 if [[ ! -e $directory/cmake_install.cmake ]]; then
   ! has_program ninja || export CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja}
   cmake --preset "$preset"
+elif [[ -e $directory/Makefile && CMakeLists.txt -nt $directory/Makefile ]]; then
+  cmake -B "$directory" # unlike Ninja, make would not find a new target
 fi
 turn_on() { grep -q "^$1:BOOL=ON" "$directory/CMakeCache.txt" || cmake -B "$directory" "-D$1=ON"; }
 turn_on GLOMERS_TESTS
