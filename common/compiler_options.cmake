@@ -25,6 +25,8 @@ endfunction()
 disable_in_gcc(12 -Wno-restrict)
 # In a unity build it treats sources as headers, and warns of unnamed namespaces in them.
 disable_in_gcc(12 -Wno-subobject-linkage)
+# They suspect every function that takes a temporary and returns a reference.
+disable_in_gcc("13|14" -Wno-dangling-reference)
 
 if(GLOMERS_SANITIZE)
   # _GLIBCXX_ASSERTIONS checks indices, iterators and empty optionals. The checks that are turned
