@@ -25,6 +25,8 @@ endfunction()
 disable_in_gcc(12 -Wno-restrict)
 # In a unity build it treats sources as headers, and warns of unnamed namespaces in them.
 disable_in_gcc(12 -Wno-subobject-linkage)
+# It sees overflows in inlined code of the standard library where there are none.
+disable_in_gcc(13 -Wno-stringop-overflow)
 # They suspect every function that takes a temporary and returns a reference.
 disable_in_gcc("13|14" -Wno-dangling-reference)
 

@@ -150,7 +150,9 @@ TEST_CASE("every kind of wait takes virtual time") {
 TEST_CASE("a signal ends a child that sleeps") {
   NEEDS_TRACING();
   CHECK(seconds_of("child = subprocess.Popen(['sleep', '3600'])\ntime.sleep(1)\n"
-                   "signal.pidfd_send_signal(os.pidfd_open(child.pid), signal.SIGTERM)\n"
+                   "pidfd_open, pidfd_send_signal = 434, 424\n"  // not every Python has these
+                   "file = libc.syscall(pidfd_open, child.pid, 0)\n"
+                   "libc.syscall(pidfd_send_signal, file, signal.SIGTERM, None, 0)\n"
                    "child.wait()") < 2);
 }
 
@@ -387,7 +389,8 @@ os.fsync(written("ok fsync"))
 os.fdatasync(written("ok fdatasync"))
 written("ok O_SYNC", os.O_SYNC)
 os.pwrite(old("ok O_DSYNC", os.O_DSYNC), new, 0)
-os.pwritev(old("ok RWF_DSYNC"), [new], 0, os.RWF_DSYNC)
+iovec, RWF_DSYNC = (ctypes.c_char_p * 2)(new, size), 2  # not every Python has os.RWF_DSYNC
+libc.pwritev2(old("ok RWF_DSYNC"), iovec, 1, ctypes.c_long(0), RWF_DSYNC)
 os.write(old("ok O_APPEND", os.O_APPEND | os.O_TRUNC | os.O_SYNC), new)
 mapped("ok msync").flush()
 mapped("ok fsync of a mapping"); os.fsync(os.open("ok fsync of a mapping", os.O_RDONLY))
