@@ -11,7 +11,7 @@ scripts/build.sh eddy challenges broken_node
 has_program "${CHROMIUM:-chromium}" || scripts/setup.sh chromium
 export CHROMIUM=${CHROMIUM:-$(command -v chromium)}
 has_program npm || scripts/setup.sh nodejs npm
-tests=tests/eddy/report/browser
+tests=tests/eddy/report/browser # its Playwright is the last that runs on Debian 12's Node.js 18
 [[ -d $tests/node_modules/playwright-core ]] || npm ci --prefix "$tests" --no-audit --no-fund >/dev/null
 
 work=$(mktemp -d)
