@@ -83,10 +83,11 @@ def main(arguments):
     elif any(argument.startswith("-") for argument in arguments):
         sys.exit(__doc__)
     else:
-        files = arguments or [
-            file.relative_to(ROOT)
-            for file in [*ROOT.glob("tests/eddy/docs/*.md"), *ROOT.glob("**/README.md")]
-            if not file.relative_to(ROOT).parts[0].startswith(("build", "."))]
+        sources = [path for path in ROOT.iterdir() if not path.name.startswith(("build", "store", "."))]
+        readmes = [file for path in sources for file in path.glob("**/README.md")
+                   if "node_modules" not in file.parts]
+        files = arguments or [file.relative_to(ROOT)
+                              for file in [*ROOT.glob("tests/eddy/docs/*.md"), ROOT / "README.md", *readmes]]
         with concurrent.futures.ThreadPoolExecutor(2 * os.cpu_count()) as pool:  # most of them wait
             results = list(pool.map(run_apart, files))
     failures = [failure for _, failed in results for failure in failed]

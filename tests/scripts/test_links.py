@@ -27,8 +27,10 @@ def is_dead(document, link):
     return not target.exists() or (anchor and anchor not in anchors_of(target))
 
 
-documents = [document for document in root.glob("**/*.md") if "node_modules" not in document.parts
-             and not document.relative_to(root).parts[0].startswith(("build", "."))]
+# Other tests and builds create and delete directories meanwhile, so this must not enter them.
+sources = [path for path in root.iterdir() if not path.name.startswith(("build", "store", "."))]
+documents = [*root.glob("*.md"), *(document for path in sources for document in path.glob("**/*.md")
+                                   if "node_modules" not in document.parts)]
 assert len(documents) > 5
 dead = []
 for document in documents:
