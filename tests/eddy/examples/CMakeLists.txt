@@ -21,4 +21,5 @@ if(CMAKE_SYSTEM_NAME STREQUAL Linux AND EXISTS /usr/bin/python3 AND NOT GLOMERS_
   python_test(tunnel servers/test_tunnel.py)
   python_test(etcd test_real_software.py EtcdTest)
   python_test(pysyncobj test_real_software.py PySyncObjTest)
+  set_tests_properties(examples.etcd examples.pysyncobj PROPERTIES COST 200)  # starts them early
 endif()
