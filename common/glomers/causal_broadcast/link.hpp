@@ -22,7 +22,7 @@ using Position = std::int64_t;  ///< in a log; the first is 1
 struct EntryId {
   LogId log = 0;
   Position position = 0;
-  auto operator<=>(const EntryId&) const = default;  // NOLINT(modernize-use-nullptr)
+  auto operator<=>(const EntryId&) const = default;
 };
 
 /// This node's copy of a log. Every entry up to `last` is either stored here, or superseded by

@@ -27,7 +27,7 @@ class Sentence {
   static std::string printable(const Sentence& sentence) { return sentence.text; }
   template <class T>
   static const T& printable(const T& other) {
-    return other;
+    return other;  // NOLINT(bugprone-return-const-ref-from-parameter): formatted at once
   }
   template <class T>
   using Printable = decltype(printable(std::declval<const T&>()));

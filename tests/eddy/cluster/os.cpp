@@ -80,7 +80,7 @@ pid_t spawn(char** words, char** variables, StandardStreams streams, const char*
 #ifdef __APPLE__
   const pid_t pid = fork();
 #else
-  const pid_t pid = vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork)
+  const pid_t pid = vfork();  // NOLINT(*.vfork,bugprone-unsafe-functions)
 #endif
   if (pid != 0) return pid;
   kill_group_on_hangup(lifeline);

@@ -38,11 +38,6 @@ struct Cluster : TestCluster {
   }
 
   std::vector<Json> values(const std::string& id) { return request(id, read).at("values"); }
-
-  void isolate(const std::string& id) {
-    for (const std::string& other : ids())
-      if (other != id) cut(id, other);
-  }
 };
 
 }  // namespace
