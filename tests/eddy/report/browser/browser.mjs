@@ -1,16 +1,16 @@
 // Helpers that open reports in headless Chromium.
 
 import assert from "node:assert/strict";
-import {existsSync, mkdtempSync, readFileSync, rmSync} from "node:fs";
-import {tmpdir} from "node:os";
+import {existsSync, readFileSync} from "node:fs";
 import {join} from "node:path";
+import {after} from "node:test";
 import {pathToFileURL} from "node:url";
 import {gunzipSync} from "node:zlib";
 
 const {chromium} = await import("playwright-core").catch(() => ({}));
 const CHROMIUM_PATH = process.env.CHROMIUM || "/usr/bin/chromium";
 const CHROMIUM_FLAGS = [
-  "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
+  "--disable-gpu", "--disable-quic", "--no-first-run",
   "--disable-background-networking", "--disable-component-update", "--disable-sync",
 ];
 
@@ -18,21 +18,20 @@ const CHROMIUM_FLAGS = [
 export const skipReason = !existsSync(CHROMIUM_PATH) ? "no browser at " + CHROMIUM_PATH
   : !chromium && "playwright-core is not installed";
 
+// The tests share one browser, but each has its own context.
+const browser =
+    skipReason ? null : await chromium.launch({executablePath: CHROMIUM_PATH, args: CHROMIUM_FLAGS});
+after(() => browser?.close());
+
 /**
  * Opens the report in `directory` for the duration of the test `t`, and waits until it is drawn.
  * Returns {page, problems}; `problems` collects errors, warnings and network requests.
  */
 export async function openReport(t, directory, screen = {}) {
   const {width = 1400, height = 900, dark = false, touch = false} = screen;
-  const profile = mkdtempSync(join(tmpdir(), "report-profile-"));
-  const context = await chromium.launchPersistentContext(profile, {
-    executablePath: CHROMIUM_PATH, headless: true, args: CHROMIUM_FLAGS,
-    viewport: {width, height}, colorScheme: dark ? "dark" : "light", hasTouch: touch,
-  });
-  t.after(async () => {
-    await context.close();
-    rmSync(profile, {recursive: true, force: true});
-  });
+  const context = await browser.newContext(
+      {viewport: {width, height}, colorScheme: dark ? "dark" : "light", hasTouch: touch});
+  t.after(() => context.close());
   const page = await context.newPage();
   const problems = [];
   page.on("console", (message) => {
