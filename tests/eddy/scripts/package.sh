@@ -20,4 +20,7 @@ scripts/jobs.sh cmake --build "build-$processor" --target eddy
 cd "build-$processor"
 [[ $processor != "$(uname -m)" ]] ||
   ./eddy test -w broadcast --bin "$root/tests/eddy/examples/python/broadcast.py" --time-limit 2
-cpack
+archive=eddy-linux-$processor.tar.gz
+! is_mac || archive=eddy-macos.tar.gz
+tar -czf "$archive" eddy
+echo "package: $PWD/$archive"
