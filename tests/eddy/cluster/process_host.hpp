@@ -28,6 +28,11 @@ class ProcessHost : public NodeHost {
   bool has_read_all() const override {
     return !pipes_ || (pipes_->queued_bytes() == 0 && bytes_in(pipes_->ends().input) == 0);
   }
+  /// Returns how many bytes wait in the pipe of its STDOUT_FILENO or STDERR_FILENO.
+  int unread_bytes(int stream) const {
+    if (!pipes_) return 0;
+    return bytes_in(stream == STDOUT_FILENO ? pipes_->ends().output : pipes_->ends().errors);
+  }
 
  protected:
   Time now() const { return loop_.now(); }

@@ -10,56 +10,12 @@
 #include "tests/eddy/check/text.hpp"
 #include "tests/eddy/cluster/os.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
-#include "tests/eddy/cluster/tests/test_tracing.hpp"
+#include "tests/eddy/cluster/tests/test_traced_nodes.hpp"
 
 using namespace eddy;
 using glomers::Json;
 
 namespace {
-
-/// Python programs as nodes n0, n1, ... in virtual time. They print messages with say().
-struct TracedNodes {
-  explicit TracedNodes(const std::vector<std::string>& programs, std::uint64_t seed = 1,
-                       bool power_fails = false)
-      : loop(make_traced_loop(seed, {}, power_fails)) {
-    const std::string start =
-        "import ctypes, json, os, select, signal, socket, struct, subprocess, sys, threading, "
-        "time\n"
-        "libc = ctypes.CDLL(None)\n"
-        "def say(what): os.write(1, (json.dumps({'src': 'n0', 'dest': 'c1', 'body': what}) + "
-        "'\\n').encode())\n";
-    for (const std::string& program : programs) {
-      const std::string id = "n" + std::to_string(hosts.size());
-      hosts.push_back(loop->make_host({{"/usr/bin/env", "python3", "-c", start + program}}, id, {},
-                                      [this, id](const Message& message) {
-                                        said.push_back(message.body);
-                                        log += std::to_string(loop->now().count()) + ' ' + id +
-                                               message.body.dump() + '\n';
-                                      }));
-      hosts.back()->start();
-    }
-  }
-
-  void run_for(Time span) {
-    loop->after(span, [this] { loop->stop(); });
-    loop->run();
-  }
-
-  /// Returns the failure in which a node ends.
-  std::string failure() {
-    try {
-      run_for(100'000s);
-    } catch (const NodeFailure& failure) {
-      return failure.what();
-    }
-    return "";
-  }
-
-  std::unique_ptr<TracedLoop> loop;
-  std::vector<Json> said;
-  std::string log;
-  std::vector<std::unique_ptr<NodeHost>> hosts;
-};
 
 /// What the program says after it has done this, and how long that took by its own clock.
 double seconds_of(const std::string& wait) {
@@ -233,63 +189,6 @@ TEST_CASE("a thread that only repeats a tiny sleep backs off, and still reads it
   CHECK(nodes.said[0] < 2000);
 }
 
-TEST_CASE("the same seed gives the same run, and another one another") {
-  NEEDS_REPEATABLE_TRACING();
-  const std::string program =
-      "import random\n"
-      "say([os.listdir(), os.listdir(os.environ['TMPDIR']), list(os.environ)])\n"
-      "open(os.environ['TMPDIR'] + '/file', 'w').close()\n"
-      "urandom = open('/dev/urandom', 'rb')\n"
-      "while True:\n"
-      "  time.sleep(random.random())\n"
-      "  say([random.random(), urandom.read(8).hex(), hash('a'), os.getpid(), id(say), "
-      "time.time()])";
-  const auto log = [&](std::uint64_t seed, const std::string& variable) {
-    setenv("EDDY_TEST", variable.c_str(), 1);
-    TracedNodes nodes({program, program}, seed);
-    nodes.run_for(20s);
-    return nodes.log;
-  };
-  const std::string first = log(1, "");
-  CHECK(contains(first, "n1"));
-  CHECK(log(1, std::string(9000, 'x')) == first);
-  CHECK(log(2, "") != first);
-}
-
-TEST_CASE("a read that sleeps in the kernel returns the first message alone in each run") {
-  NEEDS_TRACING();
-  // Deno reads a duplicate of its standard input, so the tracer does not emulate the wait.
-  TracedNodes nodes({"file = os.dup(0)\nwhile True: say(os.read(file, 65536).count(b'\\n'))"});
-  nodes.run_for(1s);
-  for (int round = 0; round < 50; ++round) {
-    nodes.said.clear();
-    for (int i = 0; i < 3; ++i) nodes.hosts[0]->deliver({"c1", "n0", {}});
-    nodes.run_for(100ms);
-    REQUIRE(nodes.said == std::vector<Json>{1, 2});
-  }
-}
-
-TEST_CASE("nodes need not measure the frequency of the cycle counter") {
-  NEEDS_REPEATABLE_TRACING();
-  SKIP_UNLESS(fs::exists("/sys/devices/system/cpu/cpu0"), "/sys is not mounted");
-  TracedNodes nodes(
-      {"say(open('/sys/devices/system/cpu/cpu0/tsc_freq_khz').read()); time.sleep(1e9)"});
-  nodes.run_for(1s);
-  CHECK(nodes.said == std::vector<Json>{"3000000\n"});
-}
-
-TEST_CASE("what a thread changes while it spins looks the same in each run") {
-  NEEDS_TRACING();
-  const auto log = [] {
-    TracedNodes nodes({"os.execv('" SPINNING_PROGRAM "', ['spin'])"});
-    nodes.run_for(400ms);
-    return nodes.log;
-  };
-  const std::string first = log();
-  CHECK(contains(first, "n0"));
-  for (int run = 0; run < 3; ++run) CHECK(log() == first);
-}
-
 TEST_CASE("a thread that computes is not taken for one that busy-waits") {
   NEEDS_TRACING();
   // The interpreter has the same registers again and again, as it counts in memory.
@@ -301,38 +200,6 @@ TEST_CASE("a thread that computes is not taken for one that busy-waits") {
   nodes.run_for(1s);
   CHECK(nodes.said.size() == 1);
   CHECK(nodes.hosts[0]->note() == "");
-}
-
-TEST_CASE("the files of the system do not decide a run") {
-  NEEDS_TRACING();
-  const auto log = [](const std::string& reads) {
-    TracedNodes nodes(
-        {"file = os.open('/proc/self/mountinfo', os.O_RDONLY)\n"
-         "for _ in range(" +
-         reads +
-         "): os.read(file, 10)\n"
-         "say(time.time()); time.sleep(1e9)"});
-    nodes.run_for(1s);
-    REQUIRE(nodes.said.size() == 1);
-    return nodes.log;
-  };
-  CHECK(log("1") == log("9"));
-}
-
-TEST_CASE("a note names what the seed does not decide") {
-  NEEDS_TRACING();
-  for (const auto& [program, note] : {
-           std::pair("open('/proc/sys/kernel/random/uuid').read()", "random/uuid"),
-           std::pair("timer = ctypes.c_void_p()\n"
-                     "libc.timer_create(1, None, ctypes.byref(timer))\n"
-                     "libc.timer_settime(timer, 0, (ctypes.c_long * 4)(0, 0, 3600, 0), None)",
-                     "timer_create"),
-           std::pair("os.execv('" SPINNING_PROGRAM "', ['spin'])", "busy-waited"),
-       }) {
-    TracedNodes nodes({program + std::string("\ntime.sleep(1e9)")});
-    nodes.run_for(200ms);
-    CHECK(contains(nodes.hosts[0]->note(), note));
-  }
 }
 
 TEST_CASE("a paused node stands still, and a node's clock can run too fast") {

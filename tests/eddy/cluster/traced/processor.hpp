@@ -42,6 +42,8 @@ struct Registers : user_regs_struct {
     rip = instruction;
     rax = number;
   }
+  /// Returns the address of the syscall instruction that the thread has just executed.
+  std::uint64_t call_instruction() const { return rip - 2; }
   /// Makes the kernel run another call than the one that the thread has entered, or none for -1.
   void replace_call(pid_t /*tid*/, int number) { orig_rax = static_cast<std::uint64_t>(number); }
 };
@@ -79,6 +81,7 @@ struct Registers : user_regs_struct {
     pc = instruction;
     regs[8] = number;
   }
+  std::uint64_t call_instruction() const { return pc - 4; }
   void replace_call(pid_t tid, int number) {
     const iovec data = {&number, sizeof number};
     ptrace(PTRACE_SETREGSET, tid, NT_ARM_SYSTEM_CALL, &data);

@@ -18,6 +18,8 @@ constexpr std::int64_t restart_unless_handled = -514;  // ERESTARTNOHAND
 constexpr std::int64_t last_restart_code = -512;       // ERESTARTSYS
 
 constexpr Time max_sync_delay = 5ms;
+/// A short write does not block while a pipe holds no more than this, a quarter of its capacity.
+constexpr int safe_pipe_bytes = 16 * 1024;
 
 Time add_clamped(Time a, Time b) {
   return b > Time::max() - a ? Time::max() : a + b;
@@ -278,6 +280,7 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
       if (thread.arg(0) > STDERR_FILENO) break;
       thread.pacing.count_print();
       if (thread.call() == SYS_writev || thread.arg(2) > PIPE_BUF) break;
+      if (node.unread_bytes(static_cast<int>(thread.arg(0))) > safe_pipe_bytes) break;
       return thread.make_ready();  // a short print needs no second stop when it returns
     case SYS_timer_settime:
       if (read_time(thread.tid, thread.arg(2) + sizeof(timespec)) > Time(0))

@@ -119,7 +119,7 @@ void TracedNode::prepare_to_resume(const TracedThread& resuming, Until until) {
 }
 
 void TracedNode::wake_soon() {
-  // A read that has been woken must return now, or it might also return the next write.
+  // A woken read or write must proceed now, or it would race with the next use of its pipe.
   for (const auto& thread : threads_)
     if (thread->state() == ThreadState::blocked && thread->stops_after_call())
       while (thread->is_executing()) sched_yield();

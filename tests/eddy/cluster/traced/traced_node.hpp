@@ -114,12 +114,12 @@ class TracedNode final : public ProcessHost {
   // Each of these may unblock a thread that waits for the pipe.
   void write_input() override;
   void read_output() override {
-    wake_soon();
     ProcessHost::read_output();
+    wake_soon();
   }
   void read_log() override {
-    wake_soon();
     ProcessHost::read_log();
+    wake_soon();
   }
 
   NodeTracer& tracer_;
@@ -193,6 +193,14 @@ class TracedThread {
   }
   void deliver_on_resume(int signal) { signal_ = signal; }
 
+  /// Returns it from the system call that it has just entered, so that it makes the call again.
+  void reenter_syscall() {
+    Registers registers = get_registers(tid);
+    registers.begin_call(registers.call_instruction(), registers.call());
+    registers.replace_call(tid, -1);
+    set_registers(tid, registers);
+    keep_running();
+  }
   /// Call when it has stopped on entry to a system call.
   void enter_syscall() {
     pacing.on_call(/*follows_sleep=*/call_ == SYS_nanosleep);

@@ -295,6 +295,7 @@ class Tracer : public TracedLoop, public NodeTracer {
         if (!handle_next_stop(WNOHANG)) thread.set_state(ThreadState::blocked);  // unless it exited
       } else if (!thread.stops_after_call() && spin_detector_.charge_cpu(thread)) {
         if (on_busy) on_busy(thread.node.id(), "keeps computing");
+        interrupted_.insert(thread.tid);
         ptrace(PTRACE_INTERRUPT, thread.tid, 0, 0);
       }
     }
@@ -326,6 +327,10 @@ class Tracer : public TracedLoop, public NodeTracer {
 
   void handle_stop(TracedThread& thread, int status) {
     const int event = status >> 16;
+    // The thread reached a call before the interrupt, which is pending and would cut the call
+    // short.
+    if (interrupted_.erase(thread.tid) && event == PTRACE_EVENT_SECCOMP)
+      return thread.reenter_syscall();
     if (event == PTRACE_EVENT_STOP && !new_threads_.contains(thread.tid)) {
       if (const auto stop = spin_detector_.on_interrupt(thread)) return handle_stop(thread, *stop);
       if (thread.state() != ThreadState::ready) thread.keep_running();  // unless it was preempted
@@ -424,6 +429,7 @@ class Tracer : public TracedLoop, public NodeTracer {
     spin_detector_.remove(thread);
     early_stops_.erase(thread.tid);
     new_threads_.erase(thread.tid);
+    interrupted_.erase(thread.tid);
     threads_.erase(thread.tid);
     thread.node.remove_thread(thread);
   }
@@ -437,6 +443,7 @@ class Tracer : public TracedLoop, public NodeTracer {
   SpinDetector spin_detector_;
   std::map<pid_t, TracedThread*> threads_;
   std::set<pid_t> new_threads_;  ///< those whose first stop has not been handled
+  std::set<pid_t> interrupted_;  ///< those that SpinDetector wants to check, until their next stop
   /// Stops to handle later: those of new threads whose creation has not been reported yet, and
   /// those of threads that the kernel woke while another one ran.
   std::map<pid_t, int> early_stops_;
