@@ -193,7 +193,7 @@ class TracedThread {
   }
   void deliver_on_resume(int signal) { signal_ = signal; }
 
-  /// Returns it from the system call that it has just entered, so that it makes the call again.
+  /// Cancels the system call that the thread has just entered, and lets it make the call again.
   void reenter_syscall() {
     Registers registers = get_registers(tid);
     registers.begin_call(registers.call_instruction(), registers.call());

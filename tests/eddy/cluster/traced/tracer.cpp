@@ -327,8 +327,7 @@ class Tracer : public TracedLoop, public NodeTracer {
 
   void handle_stop(TracedThread& thread, int status) {
     const int event = status >> 16;
-    // The thread reached a call before the interrupt, which is pending and would cut the call
-    // short.
+    // If the thread entered a call first, the interrupt is still pending and would cut it short.
     if (interrupted_.erase(thread.tid) && event == PTRACE_EVENT_SECCOMP)
       return thread.reenter_syscall();
     if (event == PTRACE_EVENT_STOP && !new_threads_.contains(thread.tid)) {
