@@ -1,11 +1,5 @@
 # Compiler options for all of this project's targets.
 
-# Every translation unit pays seconds for nlohmann/json, so each target is compiled as one unit.
-if(NOT DEFINED CMAKE_UNITY_BUILD)
-  set(CMAKE_UNITY_BUILD ON)
-endif()
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
-
 # Fused multiplication and addition rounds differently, and simulations must not depend on the
 # machine.
 add_compile_options(-ffp-contract=off)
@@ -42,8 +36,3 @@ if(GLOMERS_FUZZ)
   # The tests run in this build too. Tracing comparisons and the stack's depth would slow them down.
   add_compile_options(-fsanitize=fuzzer-no-link -fno-sanitize-coverage=trace-cmp,stack-depth)
 endif()
-
-# Not optimizing halves the time to compile tests. The code that runs long is in the libraries.
-add_library(test_options INTERFACE)
-target_compile_options(test_options INTERFACE
-  -O0 $<$<BOOL:${GLOMERS_FUZZ}>:-fno-sanitize=fuzzer-no-link>)

@@ -15,7 +15,7 @@ class KafkaLog {
   /// A poll ends with the message that reaches this size, so it returns at least one.
   static constexpr std::size_t max_poll_bytes = max_value_bytes;
 
-  KafkaLog(Node& node, Time linger)
+  explicit KafkaLog(Node& node, Time linger = SharedLog::Options().linger)
       : node_(node),
         log_(node, {.apply = [this](const Json& command) { return apply(command); },
                     .check = check,

@@ -12,7 +12,7 @@ takes more than twice the baseline's messages or four times its bytes, or succee
 than 0.02. Modes that make a different trade, and rates below 100, only have to be valid. A test is
 inconclusive, and not invalid, if the crashes left nothing to check.
 
-Build the programs first, with `scripts/build.sh eddy challenges simple_solutions cas_registers`.
+Build the programs first, with `scripts/build.sh eddy comparison`.
 Exits with status 1 if a cell misses its goal.
 """
 import argparse
@@ -47,7 +47,7 @@ SIMPLE_KAFKA = Program("kafka", "kafka_log/simple_kafka_log", "durable")
 MODES = {
     "broadcast": Mode(Program("broadcast", "broadcast/broadcast", "survivors"), SIMPLE_BROADCAST, True),
     "broadcast-durable": Mode(
-        Program("broadcast", "broadcast/broadcast --durable", "durable"), SIMPLE_BROADCAST, False),
+        Program("broadcast", "tests/examples/durable_broadcast", "durable"), SIMPLE_BROADCAST, False),
     "counter": Mode(
         Program("g-counter", "g_counter/g_counter", "durable"),
         Program("g-counter", "g_counter/simple_g_counter", "durable", is_quiescent=False), True),
@@ -55,8 +55,8 @@ MODES = {
     "txn": Mode(
         Program("txn-rw-register", "txn_rw_register/txn_rw_register", "survivors", "causal"),
         Program("txn-rw-register", "txn_rw_register/simple_txn_rw_register", "none", "read-committed"), True),
-    "txn-durable": Mode(
-        Program("txn-rw-register", "txn_rw_register/txn_rw_register --durable", "durable", "strict-serializable"),
+    "txn-serializable": Mode(
+        Program("txn-rw-register", "txn_rw_register/serializable_txn_rw_register", "durable", "strict-serializable"),
         Program("txn-rw-register", "tests/bench/cas_registers", "durable", "strict-serializable"), True),
 }
 WRITES = {"broadcast": "broadcast", "g-counter": "add", "kafka": "send", "txn-rw-register": "txn"}
@@ -262,7 +262,7 @@ def main():
     arguments = parse_arguments()
     if not (arguments.build / "eddy").exists():
         print(f"{arguments.build / 'eddy'} does not exist. "
-              "Run scripts/build.sh eddy challenges simple_solutions cas_registers", file=sys.stderr)
+              "Run scripts/build.sh eddy comparison", file=sys.stderr)
         return 254
     pool = concurrent.futures.ThreadPoolExecutor(max(arguments.jobs, 1))
     try:

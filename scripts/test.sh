@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# test.sh [PRESET] [CTEST_OPTION...]: installs missing dependencies, builds, and runs the tests.
-# The slow tests run only with `-C slow`. PRESET is one of:
+# test.sh [PRESET] [CTEST_OPTION...]: installs missing dependencies, builds, and runs the unit
+# tests and those of the scripts and eddy. The slow tests run only with `-C slow`.
+# PRESET is one of:
 #   release   the default
 #   check     sanitizers and -Werror
 #   fuzz      the same with Clang and libFuzzer
-#   separate  -Werror, and each source file is compiled on its own
+#   dev       full debug information, and each source file is compiled on its own
 source "$(dirname "$0")/common.sh"
 cd "$root"
 
 preset=release
 [[ $# == 0 || $1 == -* ]] || { preset=$1 && shift; }
-targets=(all)
+targets=(all full_tests)
 ! has_eddy || targets+=(eddy)
 PRESET=$preset scripts/build.sh "${targets[@]}"
 

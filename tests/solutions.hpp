@@ -1,14 +1,28 @@
 #pragma once
 
+#include <map>
 #include <string>
-#include <vector>
 
+#include "broadcast/broadcast.hpp"
+#include "g_counter/g_counter.hpp"
 #include "glomers/testing.hpp"
+#include "kafka_log/kafka_log.hpp"
+#include "tests/examples/durable_broadcast/durable_broadcast.hpp"
+#include "txn_rw_register/serializable.hpp"
+#include "txn_rw_register/txn_rw_register.hpp"
+#include "unique_ids/unique_ids.hpp"
 
 namespace glomers {
 
-/// Returns the handlers of a challenge's solution, such as "g_counter", as its main() would set
-/// them up for these arguments. Throws std::invalid_argument for other names and arguments.
-Install solution(const std::string& challenge, const std::vector<std::string>& arguments = {});
+/// The nodes by the names of their programs, for data files that must choose one: the fuzzer's
+/// inputs and the catalogue of mutants.
+inline const std::map<std::string, Install> solutions = {
+    {"unique_ids", install<UniqueIds>()},
+    {"broadcast", install<Broadcast>()},
+    {"durable_broadcast", install<DurableBroadcast>()},
+    {"g_counter", install<GCounter>()},
+    {"kafka_log", install<KafkaLog>()},
+    {"txn_rw_register", install<CausalTransactions>()},
+    {"serializable_txn_rw_register", install<SerializableTransactions>()}};
 
 }  // namespace glomers

@@ -3,13 +3,8 @@
 using namespace glomers;
 
 int main(int argc, char** argv) {
-  bool is_durable = false;
-  parse_options(
-      argc, argv, "Runs transactions over read-write registers.",
-      {{"--durable", &is_durable,
-        "Order and store transactions in lin-kv, which makes them strictly serializable"}});
-
+  parse_options(argc, argv, "Runs causally consistent transactions over read-write registers.");
   Node node;
-  Transactions transactions(node, is_durable);
+  CausalTransactions transactions(node);
   return node.run();
 }

@@ -10,7 +10,7 @@ namespace glomers {
 
 /// A command-line option: a flag, or an option that takes a number or a string.
 struct Option {
-  std::string name;                                           ///< with its dashes: "--durable"
+  std::string name;                                           ///< with its dashes: "--linger-ms"
   std::variant<bool*, int*, double*, std::string*> variable;  ///< initially holds the default
   std::string help;
 };

@@ -1,4 +1,4 @@
-// What scripts/compare.py compares `txn_rw_register --durable` with: the plainest way to run
+// What scripts/compare.py compares serializable_txn_rw_register with: the plainest way to run
 // strictly serializable transactions. All registers are one value in lin-kv. A transaction reads
 // it, runs, and writes it back with compare-and-set, until no other write comes in between.
 

@@ -1,10 +1,10 @@
 #include <map>
 #include <set>
 
+#include "glomers/kv_models.hpp"
 #include "tests/catch.hpp"
 #include "tests/common/kv_requests.hpp"
 #include "tests/errors.hpp"
-#include "tests/kv_models.hpp"
 
 namespace glomers::kv_requests {
 

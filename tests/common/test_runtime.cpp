@@ -178,7 +178,7 @@ TEST_CASE("options reach the node") {
   CHECK(p.read_body().at("type") == "hello");
 }
 
-TEST_CASE("--help prints the options and ends with status 0") {
+TEST_CASE("the option --help prints the options and ends with status 0") {
   RuntimeNode p({"--help"});
   for (const std::string line :
        {"Usage: runtime_node [options]", "", "A node for the tests of the runtime.",

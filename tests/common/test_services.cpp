@@ -1,10 +1,10 @@
 #include <set>
 
+#include "glomers/kv_models.hpp"
 #include "glomers/services.hpp"
 #include "glomers/testing.hpp"
 #include "tests/catch.hpp"
 #include "tests/errors.hpp"
-#include "tests/kv_models.hpp"
 
 using namespace glomers;
 

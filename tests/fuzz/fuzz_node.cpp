@@ -1,16 +1,15 @@
 // Feeds a node any lines, from clients and from other nodes. Whatever they say, no invariant
 // breaks, and a message that is refused changes nothing.
 //
-// The first line of an input has the name of a solution and its arguments. Each other line is a
+// The first line of an input is the name of a solution. Each other line is a
 // message as the node reads it, or a number of milliseconds that pass. OWN stands for the id of the
 // node's own log.
 
 #include <algorithm>
-#include <iterator>
 #include <sstream>
 
+#include "glomers/kv_models.hpp"
 #include "glomers/testing.hpp"
-#include "tests/kv_models.hpp"
 #include "tests/solutions.hpp"
 
 using namespace glomers;
@@ -115,15 +114,8 @@ void run(std::istream& input, const Install& install) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::istringstream input(std::string(data, data + size));
-  std::string line;
-  std::getline(input, line);
-  std::istringstream words(line);
-  std::string challenge;
-  words >> challenge;
-  const std::vector<std::string> arguments(std::istream_iterator<std::string>(words), {});
-  try {
-    run(input, solution(challenge, arguments));
-  } catch (const std::invalid_argument&) {  // bad arguments
-  }
+  std::string name;
+  std::getline(input, name);
+  if (solutions.contains(name)) run(input, solutions.at(name));
   return 0;
 }

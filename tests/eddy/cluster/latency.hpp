@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "glomers/exponential.hpp"
 #include "tests/eddy/check/text.hpp"
-#include "tests/exponential.hpp"
 
 namespace eddy {
 

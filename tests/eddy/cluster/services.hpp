@@ -2,16 +2,12 @@
 
 // Maelstrom's services: three key-value stores and a timestamp oracle that nodes can call.
 
+#include "glomers/kv_models.hpp"
 #include "tests/eddy/cluster/network.hpp"
-#include "tests/kv_models.hpp"
 
 namespace eddy {
 
 using Service = glomers::TestNode::Service;
-
-/// An eventually consistent key-value map: two replicas, which are merged at random times. The last
-/// write wins, by Lamport time.
-Service lww_kv(Random random);
 
 /// Returns the timestamps 0, 1, 2, ...
 Service lin_tso();

@@ -8,13 +8,12 @@ foreach(example lin_kv txn_list_append)
 endforeach()
 add_dependencies(slow_tests lin_kv txn_list_append)
 
-test_program(raft_tests example_raft test_cluster)
+test_program(raft_tests example_raft)
 test_sources(raft_tests raft. raft/test_raft.cpp raft/test_replicated_state.cpp)
-set_target_properties(raft_tests PROPERTIES EXCLUDE_FROM_ALL OFF)
 
 # Real software. A test is skipped if the system lacks its package, or forbids namespaces or ptrace.
 function(python_test name script)
-  quick_test(examples.${name} ${CMAKE_COMMAND} -E env EDDY=$<TARGET_FILE:eddy>
+  full_test(examples.${name} ${CMAKE_COMMAND} -E env EDDY=$<TARGET_FILE:eddy>
     ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN})
 endfunction()
 if(CMAKE_SYSTEM_NAME STREQUAL Linux AND EXISTS /usr/bin/python3 AND NOT GLOMERS_SANITIZE)

@@ -16,14 +16,18 @@ add_custom_command(OUTPUT ${instrumented}
   VERBATIM)
 add_custom_target(instrumented DEPENDS ${instrumented})
 
-# The whole library, so that the linker takes nothing from the originals. Headers have mutants too.
-file(GLOB_RECURSE library CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/common/*.cpp)
+# The whole libraries, so that the linker takes nothing from the originals. Headers have mutants too.
+set(directories common broadcast kafka_log)
+list(TRANSFORM directories PREPEND ${root}/ OUTPUT_VARIABLE instrumented_directories)
+list(TRANSFORM directories PREPEND ${PROJECT_SOURCE_DIR}/)
+list(TRANSFORM directories APPEND /glomers/*.cpp OUTPUT_VARIABLE patterns)
+file(GLOB_RECURSE library CONFIGURE_DEPENDS ${patterns})
 list(REMOVE_ITEM library ${sources})
 list(FILTER instrumented EXCLUDE REGEX "/echo.cpp$")
 add_library(mutant_library STATIC ${library} ${instrumented} ../examples/raft/storage.cpp)
 add_dependencies(mutant_library instrumented)
 target_include_directories(mutant_library BEFORE
-  PUBLIC ${root}/common ${root} ${PROJECT_SOURCE_DIR}/common)
+  PUBLIC ${instrumented_directories} ${root} ${directories})
 target_link_libraries(mutant_library PUBLIC nlohmann_json::nlohmann_json)
 
 # echo has nothing but its main(), so it runs as a process. The other nodes are linked.
@@ -34,12 +38,12 @@ target_link_libraries(mutant_echo PRIVATE mutant_library)
 add_executable(mutant_lin_kv ../examples/lin_kv/main.cpp)
 target_link_libraries(mutant_lin_kv PRIVATE mutant_library)
 
-add_executable(eddy_mutants main.cpp catalogue.cpp ../../solutions.cpp)
-target_include_directories(eddy_mutants BEFORE PRIVATE ${root}/common ${root})
+add_executable(eddy_mutants main.cpp catalogue.cpp)
+target_include_directories(eddy_mutants BEFORE PRIVATE ${instrumented_directories} ${root})
 target_link_libraries(eddy_mutants PRIVATE mutant_library eddy_cli)
 target_compile_definitions(eddy_mutants PRIVATE
   MUTANTS_CATALOGUE="${catalogue}" BUILD="${PROJECT_BINARY_DIR}")
-add_dependencies(eddy_mutants mutant_echo challenges lin_kv)
+add_dependencies(eddy_mutants mutant_echo challenges durable_broadcast lin_kv)
 
 add_dependencies(slow_tests eddy_mutants)
 slow_test(mutants eddy_mutants)

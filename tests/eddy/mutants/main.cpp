@@ -37,7 +37,7 @@ struct Hunt {
   std::size_t deviations = 1;
 };
 
-/// Makes the test run the mutated solution of its workload.
+/// Makes the test run the mutated version of its program, by default the solution of its workload.
 void choose_node(eddy::TestOptions& test) {
   test.quiescent = test.workload != "lin-kv";  // Raft has heartbeats
   if (test.workload == "echo") {
@@ -47,11 +47,11 @@ void choose_node(eddy::TestOptions& test) {
   glomers::Install install;
   if (test.workload == "lin-kv") {
     test.bin = BUILD "/tests/eddy/examples/lin_kv";
-    install = [](glomers::Node& node) { node.keep(std::make_shared<glomers::LinKv>(node)); };
+    install = glomers::install<glomers::LinKv>();
   } else {
-    const auto program = std::filesystem::canonical(BUILD "/solutions/" + test.workload);
-    test.bin = program;
-    install = glomers::solution(program.filename(), test.node_arguments);
+    if (test.bin.empty())
+      test.bin = std::filesystem::canonical(BUILD "/solutions/" + test.workload);
+    install = glomers::solutions.at(std::filesystem::path(test.bin).filename());
   }
   test.make_stepped_host = [install](const eddy::SteppedHost::Options& options) {
     return std::make_unique<eddy::LinkedHost>(options, install);
@@ -65,10 +65,6 @@ Hunt parse(const std::string& scenario) {
   std::istringstream words(scenario);
   for (std::string word; words >> word;) {
     const std::string name = word == "-w" ? "workload" : word.substr(2);
-    if (name.empty()) {  // the rest is for the node
-      while (words >> word) hunt.test.node_arguments.push_back(word);
-      break;
-    }
     words >> std::quoted(word, '\'');
     if (name == "seeds")
       hunt.seeds = std::stoul(word);
@@ -79,6 +75,8 @@ Hunt parse(const std::string& scenario) {
       hunt.max_messages = std::stod(word);
     else if (name == "max-bytes")
       hunt.max_bytes = std::stod(word);
+    else if (name == "program")
+      hunt.test.bin = BUILD "/" + word;
     else if (name == "script")
       hunt.script = word;
     else if (name == "long-fault")

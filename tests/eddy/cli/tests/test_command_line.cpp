@@ -50,7 +50,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {"test -w echo --simulate --seed 18446744073709551616", "--seed"},
       {"test -w echo --seeds 5 --bin broken_node", "--simulate"},
       {simulated + "-w echo --time-limt 5", "there is no option --time-limt"},
-      {"suite -- --durable", "takes no arguments after --"},
+      {"suite -- --verbose", "takes no arguments after --"},
       {"test -w echo --bin 'python3 x.py'", "put the node's arguments after --"},
       {simulated + "-w echo --rate inf", "--rate"},
       {simulated + "-w echo --test-count 0", "not in range"},

@@ -39,18 +39,18 @@ struct ServiceUser {
 
 TEST_CASE("a service ignores requests that it does not know") {
   for (const Service& service :
-       {lin_kv_model(), seq_kv_model(Random(3)), lww_kv(Random(3)), lin_tso()})
+       {lin_kv_model(), seq_kv_model(Random(3)), lww_kv_model(Random(3)), lin_tso()})
     for (const Json& body : {Json{{"type", "delete"}, {"key", "k"}}, Json("read"), Json(nullptr)})
       CHECK(!service({"n0", "service", body}));
 }
 
 TEST_CASE("cas creates no key in lww-kv") {
-  Service lww = lww_kv(Random(3));
+  Service lww = lww_kv_model(Random(3));
   CHECK(error_code(ask(lww, "n0", cas("k", 0, 1, true))) == ErrorCode::key_does_not_exist);
 }
 
 TEST_CASE("the replicas of lww-kv disagree for a while, until the later write wins") {
-  Service kv = lww_kv(Random(3));
+  Service kv = lww_kv_model(Random(3));
   int stale = 0;
   for (int i = 0; i < 200; ++i) {
     ask(kv, "n0", write("k", i));
@@ -76,7 +76,7 @@ TEST_CASE("a request costs as much in a large store as in a small one", "[.slow]
         ask(kv, "n0", read(key));
       }
   };
-  for (const Service& kv : {lin_kv_model(), seq_kv_model(Random(3)), lww_kv(Random(3))})
+  for (const Service& kv : {lin_kv_model(), seq_kv_model(Random(3)), lww_kv_model(Random(3))})
     CHECK(cpu_time_ratio([&] { use(kv, 1'000); }, [&] { use(kv, 4'000); }, 8) < 8);
 }
 

@@ -4,7 +4,6 @@
 #include "tests/catch.hpp"
 #include "tests/eddy/examples/raft/replicated_state.hpp"
 #include "tests/errors.hpp"
-#include "tests/test_cluster.hpp"
 
 namespace raft {
 namespace {
@@ -32,8 +31,7 @@ Json append(const Json& value) {
 
 struct Cluster : TestCluster {
   explicit Cluster(std::size_t count, std::uint64_t seed = 1)
-      : TestCluster(
-            count, [](Node& node) { node.keep(std::make_shared<List>(node)); }, seed) {
+      : TestCluster(count, install<List>(), seed) {
     run_for(2s);
   }
 

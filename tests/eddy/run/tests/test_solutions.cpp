@@ -20,12 +20,12 @@ constexpr std::uint64_t seeds = HAS_SANITIZERS ? 2 : 5;
 
 /// A short test under one fault. Clients of a dead node wait for 5 s, so there are many.
 TestOptions solution_test(const std::string& workload, const std::string& fault,
-                          const Arguments& arguments = {}) {
+                          const std::string& program = "") {
   TestOptions options;
   options.workload = workload;
   options.lockstep = true;
   options.quiescent = true;
-  options.node_arguments = arguments;
+  options.bin = program;
   options.node_count = 3;
   options.concurrency = "20n";
   options.rate = 30;
@@ -49,13 +49,13 @@ void check_passes(TestOptions options, std::uint64_t seed_count = seeds) {
   }
 }
 
-void check_survives(const std::string& workload, const Arguments& arguments,
+void check_survives(const std::string& workload, const std::string& program,
                     CrashTolerance tolerance) {
   std::vector<std::string> faults = {"partition", "loss", "duplicate", "reorder", "pause", "skew"};
   if (tolerance != CrashTolerance::none) faults.push_back("crash-stop");
   if (tolerance == CrashTolerance::durable) faults.push_back("kill");
   for (const std::string& fault : faults) DYNAMIC_SECTION(fault) {
-      TestOptions options = solution_test(workload, fault, arguments);
+      TestOptions options = solution_test(workload, fault, program);
       options.crash_tolerance = tolerance;
       check_passes(options);
     }
@@ -64,8 +64,8 @@ void check_survives(const std::string& workload, const Arguments& arguments,
 /// Kills nodes that are not durable. In the end all must have the same data. Returns the anomalies
 /// that the losses cause.
 std::set<std::string> anomalies_after_kills(const std::string& workload,
-                                            const Arguments& arguments = {}) {
-  TestOptions options = solution_test(workload, "kill", arguments);
+                                            const std::string& program = "") {
+  TestOptions options = solution_test(workload, "kill", program);
   options.faults = {FaultKind::kill, FaultKind::reorder, FaultKind::loss, FaultKind::partition};
   std::set<std::string> anomalies;
   for (options.seed = 1; options.seed <= 60; ++options.seed) {
@@ -79,9 +79,11 @@ std::set<std::string> anomalies_after_kills(const std::string& workload,
   return anomalies;
 }
 
-/// The arguments that make the workload's node durable.
-Arguments durable_mode(const std::string& workload) {
-  return workload == "kafka" ? Arguments{} : Arguments{"--durable"};
+/// The program that solves the workload durably; empty if the challenge's solution does.
+std::string durable_program(const std::string& workload) {
+  if (workload == "broadcast") return BUILD "/tests/examples/durable_broadcast";
+  if (workload == "txn-rw-register") return BUILD "/txn_rw_register/serializable_txn_rw_register";
+  return "";
 }
 
 /// The operations that began while no fault was on, and how many of these took longer than the
@@ -109,8 +111,8 @@ Recovery recovery(const History& history, std::int64_t limit_ns) {
 }
 
 void check_recovers(const std::string& workload, const std::string& fault,
-                    const Arguments& arguments = {}) {
-  TestOptions options = solution_test(workload, fault, arguments);
+                    const std::string& program = "") {
+  TestOptions options = solution_test(workload, fault, program);
   options.concurrency = "60n";
   options.latency_ms = 50;
   options.time_limit_s = 40;
@@ -159,8 +161,8 @@ TEST_CASE("promises of unique_ids") {
 TEST_CASE("promises of broadcast") {
   check_survives("broadcast", {}, CrashTolerance::survivors);
 }
-TEST_CASE("promises of broadcast --durable") {
-  check_survives("broadcast", {"--durable"}, CrashTolerance::durable);
+TEST_CASE("promises of durable_broadcast") {
+  check_survives("broadcast", durable_program("broadcast"), CrashTolerance::durable);
 }
 TEST_CASE("promises of g_counter") {
   check_survives("g-counter", {}, CrashTolerance::durable);
@@ -171,13 +173,13 @@ TEST_CASE("promises of kafka_log") {
 TEST_CASE("promises of txn_rw_register") {
   check_survives("txn-rw-register", {}, CrashTolerance::survivors);
 }
-TEST_CASE("promises of txn_rw_register --durable") {
-  check_survives("txn-rw-register", {"--durable"}, CrashTolerance::durable);
+TEST_CASE("promises of serializable_txn_rw_register") {
+  check_survives("txn-rw-register", durable_program("txn-rw-register"), CrashTolerance::durable);
 }
 
 TEST_CASE("durable nodes lose nothing if lin-kv is slow, refuses requests or loses messages") {
   for (const char* workload : {"broadcast", "kafka", "txn-rw-register"}) {
-    TestOptions options = solution_test(workload, "services", durable_mode(workload));
+    TestOptions options = solution_test(workload, "services", durable_program(workload));
     options.faults.push_back(FaultKind::kill);
     check_passes(options);
   }
@@ -203,7 +205,7 @@ TEST_CASE("operations succeed again soon after any fault", "[.slow]") {
   for (const char* fault : {"services", "loss", "one-way", "pause", "kill"}) {
     check_recovers("g-counter", fault);
     for (const char* workload : {"broadcast", "kafka", "txn-rw-register"})
-      check_recovers(workload, fault, durable_mode(workload));
+      check_recovers(workload, fault, durable_program(workload));
   }
 }
 

@@ -1,0 +1,81 @@
+#include "broadcast/broadcast.hpp"
+#include "glomers/testing.hpp"
+#include "tests/catch.hpp"
+#include "tests/errors.hpp"
+
+using namespace glomers;
+
+namespace {
+
+Json broadcast(const Json& value) {
+  return {{"type", "broadcast"}, {"message", value}};
+}
+
+Json read(TestCluster& c, const std::string& id) {
+  Json values = c.request(id, {{"type", "read"}}).at("messages");
+  std::sort(values.begin(), values.end());
+  return values;
+}
+
+}  // namespace
+
+TEST_CASE("a value is acknowledged and can be read") {
+  TestNode t(install<Broadcast>());
+  t.init("n0", {"n0", "n1"});
+  CHECK(t.request({{"type", "topology"}, {"topology", {{"n0", {"n1"}}}}}) ==
+        Json({{"type", "topology_ok"}}));
+  CHECK(t.request({{"type", "read"}}) == Json({{"type", "read_ok"}, {"messages", Json::array()}}));
+  for (const Json& value : {Json(1), Json("1"), Json({1, nullptr}), Json(1)})
+    CHECK(t.request(broadcast(value)) == Json({{"type", "broadcast_ok"}}));
+  CHECK(t.request({{"type", "read"}}).at("messages") == Json({1, "1", {1, nullptr}}));
+  CHECK(error_code(t.request({{"type", "broadcast"}})) == ErrorCode::malformed_request);
+  CHECK(t.request({{"type", "read"}}).at("messages").size() == 3);
+}
+
+TEST_CASE("2^64 - 1 and -1 are different values") {
+  TestCluster c(2, install<Broadcast>());
+  for (const Json& value : {Json(-1), Json(UINT64_MAX), Json({-1}), Json({UINT64_MAX})})
+    c.request("n0", broadcast(value));
+  c.run_for(2s);
+  CHECK(to_text(c.request("n1", {{"type", "read"}}).at("messages")) ==
+        "[-1,18446744073709551615,[-1],[18446744073709551615]]");
+}
+
+TEST_CASE("other nodes can read every value that a node accepts, however deeply it is nested") {
+  TestNode t(install<Broadcast>());
+  t.init("n0", {"n0", "n1"});
+  Json value = 1;
+  while (error_code(t.request(broadcast(value))) != ErrorCode::malformed_request)
+    value = Json::array({value});
+  t.advance(1s);
+  const std::vector<Message> batches = t.take_sent_to("n1");
+  REQUIRE(!batches.empty());
+  for (const Message& batch : batches) CHECK_NOTHROW(parse_message(to_line(batch)));
+}
+
+TEST_CASE("values reach the other side of a partition once it heals") {
+  TestCluster c(5, install<Broadcast>());
+  for (const std::string a : {"n0", "n1"})
+    for (const std::string b : {"n2", "n3", "n4"}) c.cut(a, b);
+  c.request("n1", broadcast(1));
+  c.request("n4", broadcast(2));
+  c.request("n4", broadcast(1));
+  c.run_for(5s);
+  CHECK(read(c, "n0") == Json({1}));
+  CHECK(read(c, "n2") == Json({1, 2}));
+  c.heal();
+  c.run_for(3s);
+  for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1, 2}));
+}
+
+TEST_CASE("more time takes fewer messages") {
+  const auto messages = [](Time latency_budget) {
+    TestCluster c(5, install<Broadcast>(latency_budget));
+    for (int i = 0; i < 500; ++i) {
+      c.request(c.ids()[static_cast<std::size_t>(i) % 5], broadcast(i));
+      c.run_for(10ms);
+    }
+    return c.message_count();
+  };
+  CHECK(messages(1800ms) * 2 < messages(400ms));
+}

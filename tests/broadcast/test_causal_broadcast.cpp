@@ -1,0 +1,361 @@
+#include "glomers/exponential.hpp"
+#include "tests/broadcast/log_cluster.hpp"
+
+using namespace glomers;
+
+namespace {
+
+using Links = std::vector<std::pair<std::size_t, std::size_t>>;  ///< from, to
+
+/// The links that are cut, by the name of the partition's shape.
+std::map<std::string, Links> partitions(std::size_t n) {
+  std::map<std::string, Links> cuts;
+  for (std::size_t a = 0; a < n; ++a)
+    for (std::size_t b = 0; b < n; ++b) {
+      if (a == b) continue;
+      const std::size_t up = (b + n - a) % n;  // steps from a to b in a ring
+      if (a == 0 || b == 0) cuts["the hub is alone"].push_back({a, b});
+      if (a + 1 == n || b + 1 == n) cuts["a follower is alone"].push_back({a, b});
+      if ((a <= n / 2) != (b <= n / 2)) cuts["two halves"].push_back({a, b});
+      if (up != 1 && up != n - 1) cuts["a ring of majorities"].push_back({a, b});
+      if (up != 1) cuts["a one-way ring"].push_back({a, b});
+      if (a + 1 != b && b + 1 != a) cuts["a line"].push_back({a, b});
+      if (a == 0 && b == 1) cuts["the hub does not reach a follower"].push_back({a, b});
+      if (a == 1 && b == 0) cuts["a follower does not reach the hub"].push_back({a, b});
+    }
+  return cuts;
+}
+
+/// Whether a path of two-way links leads from one node to the other.
+bool is_path(const Links& cuts, std::size_t n, std::size_t from, std::size_t to) {
+  std::vector<std::size_t> reached = {from};
+  for (std::size_t i = 0; i < reached.size(); ++i)
+    for (std::size_t next = 0; next < n; ++next)
+      if (std::count(reached.begin(), reached.end(), next) == 0 &&
+          std::count(cuts.begin(), cuts.end(), std::pair(reached[i], next)) == 0 &&
+          std::count(cuts.begin(), cuts.end(), std::pair(next, reached[i])) == 0)
+        reached.push_back(next);
+  return std::count(reached.begin(), reached.end(), to) > 0;
+}
+
+}  // namespace
+
+TEST_CASE("in an idle cluster an entry is everywhere after two hops") {
+  LogCluster c(3);
+  c.set_latency(10ms);
+  for (const std::string& id : c.ids()) {
+    c.append(id, id);
+    c.run_for(21ms);
+    for (const std::string& other : c.ids()) CHECK(c.holds(other, id));
+    c.run_for(10s);
+  }
+  c.check_converged();
+}
+
+TEST_CASE("a cluster to which nothing happens is quiescent") {
+  LogCluster c(5);
+  const auto messages = c.message_count();
+  CHECK(messages <= 6 * 4);  // six for each link
+  c.check_quiescent();
+  CHECK(c.message_count() == messages);
+}
+
+TEST_CASE("a cluster becomes quiescent, however slow its network is") {
+  for (const Time time : {1s, 2s, 5s}) {
+    INFO(to_ms(time) << " ms");
+    LogCluster c(5);
+    c.set_latency(time);
+    for (int i = 0; i < 20; ++i) {
+      c.append(c.ids()[static_cast<std::size_t>(i) % 5], i);
+      c.run_for(500ms);
+    }
+    c.run_for(60s);
+    c.check_converged();
+  }
+}
+
+TEST_CASE("entries arrive once, in order and after their causes, however bad the links are") {
+  for (std::uint64_t seed = 1; seed <= 15; ++seed) {
+    INFO("seed " << seed);
+    LogCluster c(2 + seed % 4, seed);
+    c.disturb_links(20ms, 0.2);
+    Random random(seed);
+    for (int i = 0; i < 60; ++i) {
+      const std::string& id = c.ids()[random.below(c.ids().size())];
+      if (random.chance(0.1)) c.cut_one_way(id, c.ids()[0]);
+      if (random.chance(0.1)) c.heal();
+      c.append(id, i);
+      c.run_for(from_ms(50 * exponential(random)));
+      c.values(c.ids()[random.below(c.ids().size())]);  // checks the order
+    }
+    c.heal();
+    c.run_for(10s);
+    c.set_latency(1ms);
+    c.run_for(5s);
+    c.check_converged();
+  }
+}
+
+TEST_CASE("entries reach every node to which a path of two-way links leads") {
+  for (const std::size_t n : {2U, 3U, 5U})
+    for (const auto& [shape, cuts] : partitions(n)) {
+      INFO(n << " nodes: " << shape);
+      LogCluster c(n);
+      const auto& ids = c.ids();
+      for (const auto& [from, to] : cuts) c.cut_one_way(ids[from], ids[to]);
+      for (const std::string& id : ids) c.append(id, id);
+      c.run_for(10s);
+      for (std::size_t from = 0; from < n; ++from)
+        for (std::size_t to = 0; to < n; ++to) {
+          INFO("from " << from << " to " << to);
+          if (is_path(cuts, n, from, to)) CHECK(c.holds(ids[to], ids[from]));
+        }
+      c.heal();
+      c.run_for(3s);
+      c.check_converged();
+    }
+}
+
+TEST_CASE("an entry reaches all survivors, whenever the hub dies") {
+  for (const std::string author : {"n0", "n3"})
+    for (Time delay = 150ms; delay < 5s; delay += 400ms) {
+      INFO("from " << author << ", and the hub dies after " << to_ms(delay) << " ms");
+      LogCluster c(5);
+      for (const std::string id : {"n1", "n2", "n4"}) c.cut_one_way("n0", id);
+      c.append(author, 1);
+      c.run_for(delay);
+      c.kill("n0");
+      c.run_for(8s);
+      for (const std::string id : {"n1", "n2", "n3", "n4"}) CHECK(c.holds(id, 1));
+    }
+}
+
+TEST_CASE("a restarted node catches up through a peer that was still empty when they first met") {
+  LogCluster c(3);
+  c.append("n0", 1);
+  c.run_for(10s);
+  c.cut("n0", "n1");
+  c.cut("n0", "n2");
+  for (const std::string id : {"n1", "n2"}) c.restart(id);
+  c.run_for(20s);
+  c.heal();
+  c.cut("n0", "n1");
+  c.run_for(20s);
+  CHECK(c.holds("n1", 1));
+}
+
+TEST_CASE("each survivor probes a dead node at most once in four seconds") {
+  for (const std::string dead : {"n0", "n3"}) {
+    LogCluster c(5);
+    c.kill(dead);
+    c.append("n1", 1);
+    c.run_for(90s);
+    const auto messages = c.message_count();
+    c.run_for(60s);
+    CHECK(c.message_count() - messages <= 4 * 15);
+  }
+}
+
+TEST_CASE("what a survivor holds reaches all survivors, after any faults and over any tree") {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    INFO("seed " << seed);
+    Random random(seed);
+    LogCluster c(2 + random.below(6), seed);
+    const auto any_node = [&] { return c.ids()[random.below(c.ids().size())]; };
+    std::set<std::string> running(c.ids().begin(), c.ids().end());
+    c.disturb_links(50ms, 0.3 * random.uniform());
+    for (int step = 0; step < 60; ++step) {
+      const std::string id = random.chance(0.3) ? "n0" : any_node();
+      const double choice = random.uniform();
+      if (choice < 0.05) {
+        c.kill(id);
+        running.erase(id);
+      } else if (choice < 0.15) {
+        c.restart(id);
+        running.insert(id);
+      } else if (choice < 0.25) {
+        c.cut_one_way(id, any_node());
+      } else if (running.contains(id)) {
+        c.append(id, step);
+        c.values(id);  // checks causality
+      }
+      c.run_for(random.between(0s, random.chance(0.1) ? 5s : 200ms));
+    }
+
+    // From now on, each survivor is linked to one earlier survivor and perhaps to no other.
+    c.set_latency(50ms);
+    c.heal();
+    std::vector<std::string> survivors(running.begin(), running.end());
+    random.shuffle(survivors);
+    for (std::size_t a = 1; a < survivors.size(); ++a) {
+      const std::size_t parent = random.below(a);
+      for (std::size_t b = 0; b < a; ++b)
+        if (b != parent && seed % 2 == 0) c.cut(survivors[a], survivors[b]);
+    }
+    c.run_for(60s);
+    for (const std::string& id : survivors) REQUIRE(c.values(id) == c.surviving_values());
+  }
+}
+
+TEST_CASE("a paused node does not stop the others, and catches up") {
+  for (const std::string paused : {"n0", "n2"}) {
+    INFO(paused);
+    LogCluster c(3);
+    c.pause(paused);
+    for (int i = 0; i < 20; ++i) {
+      c.append("n1", i);
+      c.run_for(100ms);
+    }
+    c.run_for(3s);
+    CHECK(c.values(paused == "n0" ? "n2" : "n0").size() == 20);
+    c.resume(paused);
+    c.run_for(5s);
+    c.check_converged();
+  }
+}
+
+TEST_CASE("a restarted node catches up, and goes on") {
+  for (const std::string victim : {"n0", "n1"})
+    for (const bool is_lossy : {false, true}) {
+      INFO(victim << (is_lossy ? " with bad links" : ""));
+      LogCluster c(3);
+      for (const std::string& id : c.ids()) c.append(id, "before " + id);
+      c.run_for(2s);
+      if (is_lossy) c.disturb_links(20ms, 0.2);
+      c.restart(victim);
+      CHECK(c.values(victim).empty());
+      c.append(victim, "after");
+      c.run_for(10s);
+      c.append("n2", "later");
+      c.set_latency(1ms);
+      c.run_for(10s);
+      c.check_converged();
+    }
+}
+
+TEST_CASE("a node that restarts under load holds no entry without its causes") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    INFO("seed " << seed);
+    LogCluster c(3, seed, 20ms);
+    c.disturb_links(20ms, 0.2);
+    Random random(seed);
+    for (int i = 0; i < 100; ++i) {
+      c.append(c.ids()[random.below(3)], i);
+      c.run_for(10ms);
+      if (i % 30 == 20) c.restart(c.ids()[random.below(3)]);
+      for (const std::string& id : c.ids()) c.values(id);  // checks the order
+    }
+    c.run_for(10s);
+    c.set_latency(1ms);
+    c.run_for(5s);
+    for (const std::string& id : c.ids()) CHECK(c.values(id) == c.values("n0"));
+    c.check_quiescent();
+  }
+}
+
+TEST_CASE("a restarted node catches up as soon as others send it something") {
+  LogCluster c(3);
+  for (int i = 0; i < 10; ++i) c.append("n1", i);
+  c.run_for(10s);
+  c.restart("n2");
+  c.append("n0", "new");
+  c.run_for(10ms);
+  CHECK(c.values("n2").size() == 11);
+}
+
+TEST_CASE("25 nodes keep the latency budget with few messages, even after one has died") {
+  const std::string victim = GENERATE("", "n0", "n1", "n7");
+  INFO(victim);
+  Time slowest{0};
+  Time measured_from = never;
+  TestCluster c(25, [&](Node& node) {
+    const auto note_delay = [&](const CausalBroadcast::Entry& entry) {
+      const Time appended(entry.value.get<std::int64_t>());
+      if (appended >= measured_from) slowest = std::max(slowest, node.now() - appended);
+    };
+    const auto broadcast = std::make_shared<CausalBroadcast>(
+        node, CausalBroadcast::Options{.deliver = note_delay, .latency_budget = 560ms});
+    node.on("append", [&node, broadcast = broadcast.get()](const Message&) {
+      broadcast->append(node.now().count());
+    });
+    node.keep(broadcast);
+  });
+  c.set_latency(100ms);
+  const auto load = [&](int entries) {
+    for (int i = 0; i < entries; ++i) {
+      c.ask(c.ids()[static_cast<std::size_t>(i * 7 % 25)], {{"type", "append"}});
+      c.run_for(20ms);  // the load of 3d, where half of 100 operations per second are broadcasts
+    }
+  };
+  load(200);
+  if (!victim.empty()) c.kill(victim);
+  load(250);
+  measured_from = c.now();
+  const auto messages = c.message_count();
+  load(500);
+  CHECK(slowest < 600ms);
+  CHECK(slowest > 300ms);
+  CHECK(c.message_count() - messages < 1300);  // 12,000 if each entry were sent to each node
+}
+
+TEST_CASE("a restarted node receives only the entries that are not superseded") {
+  std::map<std::string, int> delivered;
+  std::map<std::string, int> greatest;
+  TestCluster c(3, [&](Node& node) {
+    const auto broadcast = std::make_shared<std::optional<CausalBroadcast>>();
+    const auto deliver = [&, self = broadcast.get(), newest = CausalBroadcast::EntryId()](
+                             const CausalBroadcast::Entry& entry) mutable {
+      const bool is_greatest = entry.value > greatest[node.id()];
+      (*self)->erase(is_greatest ? std::exchange(newest, entry.id) : entry.id);
+      ++delivered[node.id()];
+      if (is_greatest) greatest[node.id()] = entry.value;
+    };
+    broadcast->emplace(node, CausalBroadcast::Options{.deliver = deliver});
+    node.on("append", [broadcast](const Message& m) { (*broadcast)->append(m.body.at("value")); });
+  });
+  for (std::size_t i = 1; i <= 100; ++i) {
+    c.ask(c.ids()[i % 3], {{"type", "append"}, {"value", i}});
+    c.run_for(100ms);
+  }
+  c.run_for(5s);
+  delivered.clear();
+  greatest.clear();
+  c.restart("n1");
+  c.run_for(10s);
+  CHECK(delivered["n1"] == 1);
+  CHECK(greatest["n1"] == 100);
+}
+
+TEST_CASE("a node finds a hub in a few steps, even if half of a large cluster is dead") {
+  LogCluster c(25);
+  for (std::size_t i = 0; i < 12; ++i) c.kill(c.ids()[i]);
+  c.append("n24", 1);
+  c.run_for(5s);
+  CHECK(c.holds("n12", 1));
+}
+
+TEST_CASE("an entry that has just missed a tick does not wait for the next") {
+  LogCluster c(3);
+  std::size_t sent = 0;
+  c.set_latency([&](const Message& m) { return m.src == "n1" && ++sent % 20 == 0 ? 60ms : 10ms; });
+  for (int i = 0; i < 600; ++i) {
+    for (const std::string id : {"n0", "n1"}) c.append(id, id + std::to_string(i));
+    c.run_for(50ms);
+    if (i >= 12) REQUIRE(c.has_delivered("n2", "n1" + std::to_string(i - 12)));
+  }
+}
+
+TEST_CASE("a partition leaves one line in the log for each change") {
+  LogCluster c(3);
+  c.isolate("n0");
+  for (int i = 0; i < 100; ++i) {
+    c.append("n2", i);
+    c.run_for(300ms);
+  }
+  c.heal();
+  c.run_for(10s);
+  for (const char* line : {"n2: suspects n0", "n2: the hub is now n1", "n2: n0 responds again",
+                           "n2: the hub is now n0", "n0: caught up with"})
+    CHECK_THAT(c.log(), ContainsSubstring(line));
+  CHECK(std::ranges::count(c.log(), '\n') < 15);
+}

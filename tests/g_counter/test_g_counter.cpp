@@ -1,0 +1,167 @@
+#include "g_counter/g_counter.hpp"
+#include "glomers/kv_models.hpp"
+#include "glomers/testing.hpp"
+#include "tests/catch.hpp"
+#include "tests/errors.hpp"
+
+using namespace glomers;
+
+namespace {
+
+const Json add_ok = {{"type", "add_ok"}};
+
+Json add(const Json& delta) {
+  return {{"type", "add"}, {"delta", delta}};
+}
+
+std::int64_t read_counter(TestCluster& c, const std::string& id) {
+  return c.request(id, {{"type", "read"}}).at("value");
+}
+
+}  // namespace
+
+TEST_CASE("an add is acknowledged once it is stored") {
+  bool is_refusing = false;
+  std::int64_t stored = 0;
+  TestNode t(install<GCounter>());
+  t.use("seq-kv", [&, service = seq_kv_model(Random(1))](const Message& request) mutable {
+    if (is_refusing) return std::optional(error_body(ErrorCode::temporarily_unavailable));
+    if (request.type() == "cas") stored = request.body.at("to").at(0);
+    return service(request);
+  });
+  t.init("n0", {"n0"});
+  CHECK(t.request(add(3)) == add_ok);
+  CHECK(t.request(add(0)) == add_ok);
+  CHECK(t.request({{"type", "read"}}).at("value") == 3);
+  is_refusing = true;
+  const auto id = t.ask(add(4));
+  t.advance(900ms);
+  CHECK(t.reply_to(id).is_null());
+  CHECK(t.request({{"type", "read"}}).at("value") == 3);
+  is_refusing = false;
+  t.advance(1s);
+  CHECK(t.reply_to(id) == add_ok);
+  CHECK(t.request({{"type", "read"}}) == Json({{"type", "read_ok"}, {"value", 7}}));
+  CHECK(stored == 7);
+}
+
+TEST_CASE("a late write from before a restart is not mistaken for the node's own") {
+  const TestNode::Service store = lin_kv_model();  // linearizable, so also sequentially consistent
+  TestNode before(install<GCounter>(), 1), after(install<GCounter>(), 2);
+  before.init("n0", {"n0"});
+  before.ask(add(1));
+  const Message late_write = before.take_sent_to("seq-kv").at(0);
+
+  after.use("seq-kv", [&store](const Message& request) { return store(request); });
+  after.init("n0", {"n0"});
+  CHECK(after.request({{"type", "read"}}).at("value") == 0);
+  store(late_write);
+  after.advance(4s);
+  CHECK(after.request({{"type", "read"}}).at("value") == 1);
+  CHECK(after.request(add(1)) == add_ok);  // it tries to store the same total
+  CHECK(after.request({{"type", "read"}}).at("value") == 2);
+}
+
+TEST_CASE("an add that makes no sense is refused and not counted") {
+  TestNode t(install<GCounter>());
+  t.use("seq-kv", seq_kv_model(Random(1)));
+  t.init("n0", {"n0"});
+  for (const Json& delta : {Json(-1), Json(0.5), Json("1"), Json(), Json(INT64_MAX)})
+    CHECK(error_code(t.request(add(delta))) == ErrorCode::malformed_request);
+  CHECK(t.request({{"type", "add"}}).at("text") == "field 'delta' is missing");
+  CHECK(t.request({{"type", "read"}}).at("value") == 0);
+}
+
+TEST_CASE("a malformed record in seq-kv is not counted") {
+  for (Json record : {Json("x"), Json(7), Json({0.5, 1}), Json({-1, 1}), Json({7})}) {
+    TestNode t(install<GCounter>());
+    t.use("seq-kv", [&record](const Message& request) -> Json {
+      return {{"type", request.type() + "_ok"}, {"value", record}};
+    });
+    t.init("n0", {"n0"});
+    const auto id = t.ask({{"type", "read"}});
+    t.advance(2500ms);
+    CHECK(t.reply_to(id).is_null());
+    record = {7, 1};
+    t.advance(600ms);
+    CHECK(t.reply_to(id).at("value") == 7);
+  }
+}
+
+TEST_CASE("every add counts exactly once, whatever happens to messages") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    INFO("seed " << seed);
+    TestCluster c(3, install<GCounter>(), seed);
+    c.disturb_links(300ms, 0.3);
+    std::int64_t sum = 0;
+    for (int i = 1; i <= 100; ++i) {
+      c.ask(c.ids()[static_cast<std::size_t>(i) % 3], add(i));
+      sum += i;
+      c.run_for(50ms);
+    }
+    c.run_for(60s);
+    c.set_latency(1ms);
+    c.run_for(10s);
+    for (const std::string& id : c.ids()) CHECK(read_counter(c, id) == sum);
+  }
+}
+
+TEST_CASE("acknowledged adds survive the death of all nodes, and none counts twice") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    INFO("seed " << seed);
+    TestCluster c(3, install<GCounter>(), seed);
+    c.disturb_links(20ms, 0);
+    std::int64_t asked = 0;
+    std::map<std::int64_t, int> adds;
+    for (int life = 0; life < 4; ++life) {
+      for (int i = 1; i <= 30; ++i) {
+        adds[c.ask(c.ids()[static_cast<std::size_t>(i) % 3], add(i))] = i;
+        asked += i;
+        c.run_for(10ms);
+      }
+      c.restart_all();
+    }
+    c.run_for(10s);
+    std::int64_t acknowledged = 0;
+    for (const auto& [id, delta] : adds)
+      if (c.reply_to(id) == add_ok) acknowledged += delta;
+    const std::int64_t sum = read_counter(c, "n0");
+    CHECK(sum >= acknowledged);
+    CHECK(sum <= asked);
+    for (const std::string& id : c.ids()) CHECK(read_counter(c, id) == sum);
+  }
+}
+
+TEST_CASE("the last adds of a dead node are counted") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    TestCluster c(3, install<GCounter>(), seed);
+    for (const std::string& id : c.ids()) c.request(id, add(1));
+    c.run_for(2s);
+    for (int i = 0; i < 3; ++i) REQUIRE(c.request("n2", add(10)) == add_ok);
+    c.kill("n2");
+    c.run_for(1s);
+    for (const std::string id : {"n0", "n1"}) CHECK(read_counter(c, id) == 33);
+  }
+}
+
+TEST_CASE("a read does not wait long for seq-kv") {
+  TestCluster c(2, install<GCounter>());
+  for (const std::string& id : c.ids()) c.request(id, add(1));
+  c.run_for(1s);
+  REQUIRE(read_counter(c, "n0") == 2);
+  c.run_for(10s);
+  c.cut("n0", "seq-kv");
+  CHECK(read_counter(c, "n0") == 2);
+}
+
+TEST_CASE("a read misses only the adds of the last second, on busy and on idle nodes") {
+  TestCluster c(3, install<GCounter>());
+  std::vector<Time> acknowledged;
+  for (std::size_t i = 0; i < 500; ++i) {
+    REQUIRE(c.request(c.ids()[i % 10 == 0], add(1)) == add_ok);
+    acknowledged.push_back(c.now());
+    c.run_for(40ms);
+    const auto due = std::ranges::lower_bound(acknowledged, c.now() - 1s) - acknowledged.begin();
+    for (const std::string& id : c.ids()) REQUIRE(read_counter(c, id) >= due);
+  }
+}

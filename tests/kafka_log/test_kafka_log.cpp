@@ -1,0 +1,206 @@
+#include <set>
+
+#include "glomers/exponential.hpp"
+#include "glomers/kv_models.hpp"
+#include "glomers/testing.hpp"
+#include "kafka_log/kafka_log.hpp"
+#include "tests/catch.hpp"
+#include "tests/errors.hpp"
+
+using namespace glomers;
+
+namespace {
+
+Json send(const Json& msg, const std::string& key = "k") {
+  return {{"type", "send"}, {"key", key}, {"msg", msg}};
+}
+
+const Json poll_all = {{"type", "poll"}, {"offsets", {{"k", 0}}}};
+
+/// The messages of "k" that a poll returns, as [offset, message].
+Json poll(TestCluster& c, const std::string& id) {
+  return c.request(id, poll_all).at("msgs").value("k", Json::array());
+}
+
+bool is_prefix(const Json& a, const Json& b) {
+  return a.size() <= b.size() && std::equal(a.begin(), a.end(), b.begin());
+}
+
+}  // namespace
+
+TEST_CASE("messages can be polled from their offset on") {
+  TestNode t(install<KafkaLog>());
+  t.use("lin-kv", lin_kv_model());
+  t.init("n0", {"n0"});
+  t.advance(5s);
+  CHECK(t.request(send("a")) == Json({{"type", "send_ok"}, {"offset", 0}}));
+  CHECK(t.request(send({1, 2})).at("offset") == 1);
+  CHECK(t.request(send("other", "l")).at("offset") == 0);
+  CHECK(t.request({{"type", "poll"}, {"offsets", {{"k", 0}, {"l", 1}, {"unknown", 0}}}}) ==
+        Json({{"type", "poll_ok"}, {"msgs", {{"k", {{0, "a"}, {1, {1, 2}}}}}}}));
+  CHECK(t.request({{"type", "poll"}, {"offsets", {{"k", 1}}}}).at("msgs").at("k").size() == 1);
+}
+
+TEST_CASE("a send and a poll are bounded in bytes, and polls still return every message") {
+  TestCluster c(1, install<KafkaLog>());
+  const Json refusal = c.request("n0", send(std::string(max_value_bytes, 'x')));
+  CHECK(error_code(refusal) == ErrorCode::malformed_request);
+  CHECK_THAT(refusal.at("text"), ContainsSubstring("limit of 1048576 bytes"));
+  const std::vector<Json> short_as_text(100'000, Json::object());
+  CHECK(c.request("n0", send(short_as_text)) == refusal);
+
+  for (const std::string key : {"a", "a", "a", "b", "c"})
+    c.request("n0", send(std::string(600'000, 'x'), key));
+  Json offsets = {{"a", 0}, {"b", 0}, {"c", 0}};
+  for (int i = 0; i < 3; ++i) {
+    const Json msgs = c.request("n0", {{"type", "poll"}, {"offsets", offsets}}).at("msgs");
+    CHECK(to_text(msgs).size() < 1'300'000);
+    for (const auto& [key, records] : msgs.items()) offsets[key] = records.back()[0].get<int>() + 1;
+  }
+  CHECK(offsets == Json({{"a", 3}, {"b", 1}, {"c", 1}}));
+}
+
+TEST_CASE("a consumer that moves to another node sees its commit at once") {
+  TestCluster c(2, install<KafkaLog>());
+  if (GENERATE(false, true)) c.cut("n0", "n1");
+  for (std::size_t i = 0; i < 10; ++i) {
+    c.request(c.ids()[i % 2], {{"type", "commit_offsets"}, {"offsets", {{"k", i}}}});
+    const Json list = {{"type", "list_committed_offsets"}, {"keys", {"k"}}};
+    CHECK(c.request(c.ids()[1 - i % 2], list).at("offsets") == Json({{"k", i}}));
+  }
+}
+
+TEST_CASE("the greatest committed offset counts, on all nodes") {
+  TestCluster c(2, install<KafkaLog>());
+  const auto commit = [&](const std::string& id, int offset) {
+    return c.request(id, {{"type", "commit_offsets"}, {"offsets", {{"k", offset}}}});
+  };
+  CHECK(commit("n0", 5) == Json({{"type", "commit_offsets_ok"}}));
+  commit("n1", 7);
+  commit("n1", 6);
+  c.run_for(1s);
+  for (const std::string& id : c.ids())
+    CHECK(c.request(id, {{"type", "list_committed_offsets"}, {"keys", {"k", "l"}}}) ==
+          Json({{"type", "list_committed_offsets_ok"}, {"offsets", {{"k", 7}}}}));
+}
+
+TEST_CASE("a malformed request is refused, and the error names the field") {
+  TestNode t(install<KafkaLog>());
+  t.use("lin-kv", lin_kv_model());
+  t.init("n0", {"n0"});
+  t.advance(5s);
+  const std::pair<Json, std::string> cases[] = {
+      {{{"type", "send"}, {"key", "k"}}, "'msg' is missing"},
+      {{{"type", "send"}, {"key", 1}, {"msg", 1}}, "'key' must be a string"},
+      {{{"type", "poll"}}, "'offsets' is missing"},
+      {{{"type", "poll"}, {"offsets", {{"k", "x"}}}}, "'offsets.k' must be a 64-bit integer"},
+      {{{"type", "commit_offsets"}, {"offsets", {{"k", -1}}}}, "'offsets.k' must be from 0"},
+      {{{"type", "list_committed_offsets"}, {"keys", "k"}}, "'keys' must be an array"}};
+  for (const auto& [request, problem] : cases) {
+    const Json reply = t.request(request);
+    CHECK(error_code(reply) == ErrorCode::malformed_request);
+    CHECK_THAT(reply.at("text").get<std::string>(), ContainsSubstring(problem));
+  }
+  CHECK(t.request(poll_all).at("msgs").empty());
+}
+
+TEST_CASE("a malformed command of another node is refused") {
+  TestNode t(install<KafkaLog>());
+  t.init("n0", {"n0", "n1"});
+  const auto forward = [&](const Json& command) {
+    const Json batch = {"s", 1, Json::array({command})};
+    return t.request({{"type", "forward"}, {"page", 0}, {"batches", Json::array({batch})}}, "n1");
+  };
+  for (const Json& command : {Json("x"), Json({"k"}), Json({1, 2}), Json({{"k", -1}})})
+    CHECK(error_code(forward(command)) == ErrorCode::malformed_request);
+  CHECK(forward({"k", 1}).is_null());
+}
+
+TEST_CASE("offsets are dense and messages are visible even if other nodes are dead") {
+  TestCluster c(5, install<KafkaLog>());
+  for (const std::string& id : c.ids()) c.request(id, send(id));
+  for (const std::string id : {"n0", "n1", "n2"}) c.kill(id);
+  c.cut("n3", "n4");
+  CHECK(c.request("n3", send("last")).at("offset") == 5);
+  c.run_for(200ms);
+  CHECK(poll(c, "n4").size() == 6);
+}
+
+TEST_CASE("nothing ever appears in front of what a poll has returned") {
+  int timeouts = 0;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    INFO("seed " << seed);
+    TestCluster c(2 + seed % 3, install<KafkaLog>(), seed);
+    c.disturb_links(30ms, 0.1);
+    Random random(seed);
+    std::vector<Json> polls;
+    for (int i = 0; i < 200; ++i) {
+      const std::string& id = c.ids()[random.below(c.ids().size())];
+      if (random.chance(0.7))
+        c.ask(id, send(i));
+      else if (const Json reply = c.request(id, poll_all); !reply.is_null())
+        polls.push_back(reply.at("msgs").value("k", Json::array()));
+      else
+        ++timeouts;
+      c.run_for(from_ms(20 * exponential(random)));
+    }
+    c.set_latency(1ms);
+    c.run_for(10s);
+    const Json log = poll(c, "n0");
+    CHECK(log.size() > 100);
+    for (const Json& earlier : polls) REQUIRE(is_prefix(earlier, log));
+    for (const std::string& id : c.ids()) CHECK(poll(c, id) == log);
+  }
+  CHECK(timeouts < 6);  // of about 1,200 polls
+}
+
+TEST_CASE("a restarted node gives out no offset twice") {
+  TestCluster c(3, install<KafkaLog>());
+  for (const std::string& id : c.ids()) {
+    const Json before = c.request(id, send("before")).at("offset");
+    c.run_for(1s);
+    c.restart(id);
+    CHECK(c.request(id, send("after")).at("offset") > before);
+  }
+}
+
+TEST_CASE("a restarted node soon serves clients again, whatever the others send") {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    INFO("seed " << seed);
+    TestCluster c(3, install<KafkaLog>(), seed);
+    Random random(seed);
+    const auto load = [&](const std::string& id) {
+      c.ask(id, send("x"));
+      c.run_for(random.between(0ms, 10ms));
+    };
+    for (int i = 0; i < 30; ++i) load(c.ids()[random.below(3)]);
+    c.restart("n1");
+    const Time start = c.now();
+    const std::int64_t id = c.ask("n1", send("y"));
+    while (c.reply_to(id).is_null() && c.now() < start + 5s) load(random.chance(0.5) ? "n0" : "n2");
+    CHECK(c.now() < start + 500ms);
+  }
+}
+
+TEST_CASE("acknowledged messages survive the death of all nodes") {
+  TestCluster c(3, install<KafkaLog>());
+  std::set<Json> offsets;
+  for (int life = 0; life < 3; ++life) {
+    for (const std::string& id : c.ids()) offsets.insert(c.request(id, send(life)).at("offset"));
+    c.restart_all();
+  }
+  c.run_for(10s);
+  CHECK(offsets.size() == 9);
+  for (const std::string& id : c.ids()) CHECK(poll(c, id).size() == 9);
+}
+
+TEST_CASE("messages and commits survive in a snapshot") {
+  TestCluster c(1, install<KafkaLog>());
+  c.request("n0", {{"type", "commit_offsets"}, {"offsets", {{"k", 3}}}});
+  for (int i = 0; i < 100; ++i) c.request("n0", send(std::string(1000, 'x') + std::to_string(i)));
+  const Json before = poll(c, "n0");
+  c.restart("n0");
+  CHECK(poll(c, "n0") == before);
+  CHECK(c.request("n0", {{"type", "list_committed_offsets"}, {"keys", {"k"}}}).at("offsets") ==
+        Json({{"k", 3}}));
+}

@@ -1,0 +1,187 @@
+#include <algorithm>
+#include <stdexcept>
+
+#include "glomers/exponential.hpp"
+#include "glomers/kv_models.hpp"
+#include "glomers/testing.hpp"
+
+namespace glomers {
+namespace {
+
+constexpr const char* client_id = "c1";
+constexpr Time start_of_2026 = 1767225600s;
+
+}  // namespace
+
+TestCluster::TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed)
+    : install_(install),
+      random_(seed),
+      services_({{"lin-kv", lin_kv_model()},
+                 {"seq-kv", seq_kv_model(random_.split())},
+                 {"lww-kv", lww_kv_model(Random(~seed))}}) {
+  set_latency(1ms);
+  for (std::size_t i = 0; i < node_count; ++i) ids_.push_back('n' + std::to_string(i));
+  for (const std::string& id : ids_) machines_[id] = {};  // a node may send as soon as it starts
+  for (const std::string& id : ids_) start(id, 0s);
+}
+
+// Clients and time.
+
+std::int64_t TestCluster::ask(const std::string& node, Json body) {
+  body["msg_id"] = ++last_ask_;
+  deliver({client_id, node, std::move(body)});
+  run_for(0s);
+  return last_ask_;
+}
+
+Json TestCluster::reply_to(std::int64_t id) const {
+  const auto it = replies_.find(id);
+  return it == replies_.end() ? Json() : it->second;
+}
+
+Json TestCluster::request(const std::string& node, Json body) {
+  const Time deadline = now_ + 5s;
+  const std::int64_t id = ask(node, std::move(body));
+  while (!replies_.contains(id) && run_next_event(deadline)) continue;
+  return reply_to(id);
+}
+
+void TestCluster::run_for(Time span) {
+  const Time deadline = now_ + span;
+  while (run_next_event(deadline)) continue;
+}
+
+/// Returns false, with the clock at the deadline, if no event is due by then.
+bool TestCluster::run_next_event(Time deadline) {
+  now_ = std::clamp(events_.next_due().value_or(never), now_, deadline);
+  const auto event = events_.pop_due(now_);
+  if (event) event();
+  return event != nullptr;
+}
+
+// The network.
+
+void TestCluster::set_latency(Time latency) {
+  set_latency([latency](const Message&) { return latency; });
+}
+
+void TestCluster::set_latency(std::function<Time(const Message&)> latency) {
+  latency_ = std::move(latency);
+  fault_probability_ = 0;
+}
+
+void TestCluster::disturb_links(Time mean_latency, double probability) {
+  latency_ = [this, mean_latency](const Message&) {
+    return from_ms(to_ms(mean_latency) * exponential(random_));
+  };
+  fault_probability_ = probability;
+}
+
+void TestCluster::cut(const std::string& a, const std::string& b) {
+  cut_one_way(a, b);
+  cut_one_way(b, a);
+}
+
+void TestCluster::cut_one_way(const std::string& src, const std::string& dest) {
+  for (const std::string& end : {src, dest})
+    if (!machines_.contains(end) && !services_.contains(end))
+      throw std::invalid_argument("cut: there is no '" + end + "'");
+  cut_links_.emplace(src, dest);
+}
+
+void TestCluster::isolate(const std::string& id) {
+  for (const std::string& other : ids_) cut(id, other);
+}
+
+void TestCluster::send(Message message) {
+  if (message.dest == client_id) {
+    const std::int64_t id = message.in_reply_to();
+    message.body.erase("in_reply_to");
+    replies_[id] = std::move(message.body);
+    return;
+  }
+  if (!machines_.contains(message.dest) && !services_.contains(message.dest))
+    throw std::invalid_argument("unknown destination '" + message.dest + "' in " +
+                                to_line(message));
+  ++message_count_;
+  if (random_.chance(fault_probability_)) return;
+  const bool is_between_nodes = machines_.contains(message.src) && machines_.contains(message.dest);
+  const int copies = is_between_nodes && random_.chance(fault_probability_) ? 2 : 1;
+  const auto sent = std::make_shared<Message>(std::move(message));
+  for (int i = 0; i < copies; ++i)
+    events_.at(now_ + latency_(*sent), [this, sent] { deliver(*sent); });
+}
+
+void TestCluster::deliver(const Message& message) {
+  if (cut_links_.contains({message.src, message.dest})) return;
+  if (services_.contains(message.dest)) {
+    std::optional<Json> reply = services_.at(message.dest)(message);
+    if (!reply) throw std::invalid_argument("unknown request to a service: " + to_line(message));
+    (*reply)["in_reply_to"] = message.msg_id();
+    return send({message.dest, message.src, *std::move(reply)});
+  }
+  Machine& machine = machine_of(message.dest);
+  if (!machine.node) return;
+  if (machine.paused_at) return machine.waiting.push_back(message);
+  machine.node->deliver(message, now_);
+  finish_step(machine);
+}
+
+// The nodes.
+
+TestCluster::Machine& TestCluster::machine_of(const std::string& id) {
+  if (!machines_.contains(id)) throw std::invalid_argument("there is no node '" + id + "'");
+  return machines_.at(id);
+}
+
+/// Sends the node's output, and schedules its next timer.
+void TestCluster::finish_step(Machine& machine) {
+  for (Message& message : machine.node->take_output()) send(std::move(message));
+  events_.cancel(machine.alarm);
+  machine.alarm = events_.at(machine.node->next_due().value_or(never), [this, &machine] {
+    machine.node->advance(now_);
+    finish_step(machine);
+  });
+}
+
+void TestCluster::start(const std::string& id, Time clock_error) {
+  Machine& machine = machine_of(id);
+  const auto log = [this](const std::string& line) { log_ += line + '\n'; };
+  machine.node =
+      std::make_unique<Node>(Node::Options{random_.next(), start_of_2026 + clock_error, log});
+  install_(*machine.node);
+  ask(id, {{"type", "init"}, {"node_id", id}, {"node_ids", ids_}});
+}
+
+void TestCluster::kill(const std::string& id) {
+  events_.cancel(machine_of(id).alarm);
+  machine_of(id) = {};
+}
+
+void TestCluster::restart(const std::string& id) {
+  kill(id);
+  start(id, random_.between(-10s, 10s));
+}
+
+void TestCluster::restart_all() {
+  for (const std::string& id : ids_) restart(id);
+}
+
+void TestCluster::pause(const std::string& id) {
+  Machine& machine = machine_of(id);
+  if (!machine.node || machine.paused_at) return;
+  machine.paused_at = now_;
+  events_.cancel(machine.alarm);
+}
+
+void TestCluster::resume(const std::string& id) {
+  Machine& machine = machine_of(id);
+  if (!machine.paused_at) return;
+  // Like a real process, the node cannot tell when a message arrived during the pause.
+  for (const Message& message : std::exchange(machine.waiting, {}))
+    machine.node->deliver(message, now_, *machine.paused_at);
+  machine.paused_at.reset();
+  finish_step(machine);
+}
+
+}  // namespace glomers

@@ -1,0 +1,182 @@
+#pragma once
+
+// Runs nodes in a unit test, in virtual time. Link glomers::testing and any test framework.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "glomers/node.hpp"
+
+namespace glomers {
+
+/// Sets up an application on a new node.
+using Install = std::function<void(Node&)>;
+
+/// Gives each new node an `Application(node, arguments...)`, which lives as long as the node.
+template <class Application, class... Arguments>
+Install install(Arguments... arguments) {
+  return [=](Node& node) { node.keep(std::make_shared<Application>(node, arguments...)); };
+}
+
+/// One node under test. The test acts as its clock, its clients, the other
+/// nodes and the services.
+///
+///   TestNode t;
+///   Counter counter(t.node());
+///   t.init("n0", {"n0", "n1"});
+///   REQUIRE(t.request({{"type", "read"}}) == Json{{"type", "read_ok"}, {"value", 0}});
+///
+/// The clock stands still until advance().
+class TestNode {
+ public:
+  explicit TestNode(const Install& install = nullptr, std::uint64_t seed = 1);
+
+  /// Sends `init` and returns the reply's body.
+  Json init(const std::string& id, const std::vector<std::string>& ids);
+
+  /// Returns the body of the reply, without in_reply_to, or nothing if there is none.
+  using Service = std::function<std::optional<Json>(const Message& request)>;
+
+  /// From now on, the service replies at once to the node's requests to this name.
+  void use(const std::string& name, Service service) { services_[name] = std::move(service); }
+
+  /// Sends a client's request. Returns its msg_id.
+  std::int64_t ask(Json body, const std::string& client = "c1");
+
+  /// The body of the reply to an ask(), without in_reply_to; null if there is none yet.
+  Json reply_to(std::int64_t msg_id) const;
+
+  /// Sends a client's request and returns the reply, which must come at once.
+  Json request(Json body, const std::string& client = "c1");
+
+  /// Delivers a message from a node, a service or a client.
+  void deliver(const std::string& src, Json body);
+
+  /// Replies to a request that the node has sent.
+  void reply(const Message& request, Json body);
+
+  /// Moves the clock, and runs the timers that become due.
+  void advance(Time span);
+
+  /// Returns what the node has sent to `dest` since the last call with this `dest`, in order.
+  std::vector<Message> take_sent_to(const std::string& dest);
+
+  const std::vector<std::string>& log_lines() const { return log_lines_; }
+  Time now() const { return now_; }
+
+  Node& node() { return node_; }
+
+ private:
+  void collect();
+
+  std::string id_;
+  std::vector<std::string> log_lines_;
+  Node node_;
+  std::map<std::string, Service> services_;
+  Time now_{0};
+  std::int64_t last_msg_id_ = 0;
+  std::vector<Message> sent_;
+};
+
+/// Nodes n0, n1, ... and lin-kv, seq-kv and lww-kv in a simulated network, for tests that say what
+/// happens when. The same calls with the same seed give the same run. Throws InvariantError if a
+/// node breaks an invariant, and std::invalid_argument if a node or the test uses an unknown name.
+///
+///   TestCluster c(3, install<Broadcast>());
+///   c.cut("n0", "n1");
+///   c.request("n0", {{"type", "broadcast"}, {"message", 1}});
+///   c.run_for(2s);
+class TestCluster {
+ public:
+  /// Starts and initializes the nodes. Messages take a millisecond.
+  TestCluster(std::size_t node_count, const Install& install, std::uint64_t seed = 1);
+  TestCluster(const TestCluster&) = delete;
+  TestCluster& operator=(const TestCluster&) = delete;
+
+  /// Sends a client's request, which reaches the node at once. Returns an id for reply_to().
+  std::int64_t ask(const std::string& node, Json body);
+
+  /// The body of the reply to an ask(), without in_reply_to; null if there is none yet.
+  Json reply_to(std::int64_t id) const;
+
+  /// Sends a request, and runs until its reply or for five seconds. Returns the reply_to().
+  Json request(const std::string& node, Json body);
+
+  void run_for(Time span);
+
+  /// Messages that are sent from now on take this time.
+  void set_latency(Time latency);
+  /// The function is called once for each message.
+  void set_latency(std::function<Time(const Message&)> latency);
+
+  /// They take a random time, and are lost or (between nodes) arrive twice, each with this
+  /// probability.
+  void disturb_links(Time mean_latency, double probability);
+
+  /// Cuts the link between two nodes, or a node and a service, until heal(). Messages that are
+  /// under way get lost, too.
+  void cut(const std::string& a, const std::string& b);
+  void cut_one_way(const std::string& src, const std::string& dest);
+  void isolate(const std::string& id);  ///< from all other nodes
+  void heal() { cut_links_.clear(); }
+
+  void kill(const std::string& id);
+
+  /// Replaces the node with a new one that knows nothing, and whose wall clock may be wrong by ten
+  /// seconds. Messages under way to it will arrive.
+  void restart(const std::string& id);
+  void restart_all();
+
+  /// A paused node runs no timers, and its messages wait.
+  void pause(const std::string& id);
+  void resume(const std::string& id);
+
+  /// The number of messages sent so far between nodes, and between nodes and services.
+  std::uint64_t message_count() const { return message_count_; }
+
+  /// What all nodes have logged.
+  const std::string& log() const { return log_; }
+
+  const std::vector<std::string>& ids() const { return ids_; }
+  Time now() const { return now_; }
+
+ private:
+  struct Machine {
+    std::unique_ptr<Node> node;  ///< null while it is dead
+    std::optional<Time> paused_at;
+    std::vector<Message> waiting;  ///< for the end of the pause
+    TimerId alarm;                 ///< for the node's next timer
+  };
+
+  Machine& machine_of(const std::string& id);
+  void start(const std::string& id, Time clock_error);
+  bool run_next_event(Time deadline);
+  void send(Message message);
+  void deliver(const Message& message);
+  void finish_step(Machine& machine);
+
+  Install install_;
+  Random random_;
+  Time now_{0};
+  Timers events_;
+  std::vector<std::string> ids_;
+  std::map<std::string, Machine> machines_;
+  std::map<std::string, TestNode::Service> services_;
+  std::string log_;
+
+  std::function<Time(const Message&)> latency_;
+  double fault_probability_ = 0;
+  std::set<std::pair<std::string, std::string>> cut_links_;
+  std::uint64_t message_count_ = 0;
+
+  std::int64_t last_ask_ = 0;
+  std::map<std::int64_t, Json> replies_;
+};
+
+}  // namespace glomers

@@ -1,0 +1,178 @@
+#include "glomers/exponential.hpp"
+#include "glomers/testing.hpp"
+#include "tests/catch.hpp"
+#include "tests/errors.hpp"
+#include "txn_rw_register/serializable.hpp"
+#include "txn_rw_register/txn_rw_register.hpp"
+
+using namespace glomers;
+
+namespace {
+
+Json txn(const std::vector<Json>& operations) {
+  return {{"type", "txn"}, {"txn", operations}};
+}
+
+/// Runs a transaction and returns it with the values that it has read.
+Json run(TestCluster& c, const std::string& id, const std::vector<Json>& operations) {
+  return c.request(id, txn(operations)).at("txn");
+}
+
+Json read(const Json& key) {
+  return {"r", key, nullptr};
+}
+
+Json write(const Json& key, const Json& value) {
+  return {"w", key, value};
+}
+
+}  // namespace
+
+TEST_CASE("a transaction reads what was written before, and its own writes") {
+  TestNode t(install<CausalTransactions>());
+  t.init("n0", {"n0"});
+  CHECK(t.request(txn({read(1), write(1, 5), read(1), write(1, 6), read("1")})) ==
+        Json({{"type", "txn_ok"},
+              {"txn", {read(1), write(1, 5), {"r", 1, 5}, write(1, 6), read("1")}}}));
+  CHECK(t.request(txn({read(1)})).at("txn") == Json::array({{"r", 1, 6}}));
+  CHECK(t.request(txn({})).at("txn") == Json::array());
+}
+
+TEST_CASE("a malformed transaction is refused, and writes nothing") {
+  TestNode t(install<CausalTransactions>());
+  t.init("n0", {"n0"});
+  for (const Json& operation :
+       {Json({"x", 1, 2}), Json({"w", 1}), Json("w"), Json(), Json({1, 2, 3})})
+    CHECK(error_code(t.request(txn({write(1, 5), operation}))) == ErrorCode::malformed_request);
+  CHECK(error_code(t.request({{"type", "txn"}})) == ErrorCode::malformed_request);
+  CHECK(error_code(t.request({{"type", "txn"}, {"txn", nullptr}})) == ErrorCode::malformed_request);
+  CHECK(t.request(txn({read(1)})).at("txn") == Json::array({read(1)}));
+}
+
+TEST_CASE("a malformed write from another node is refused") {
+  TestNode t(install<CausalTransactions>());
+  t.init("n0", {"n0", "n1"});
+  for (const Json& entry : {Json("x"), Json({1, 7}), Json({1, 7, "x"}), Json({1, 7, -1})})
+    CHECK(error_code(t.request(batch_of(entry), "n1")) == ErrorCode::malformed_request);
+  CHECK(t.request(batch_of({1, 7, 1000}), "n1").is_null());
+  CHECK(t.request(txn({read(1)})).at("txn")[0][2] == 7);
+}
+
+TEST_CASE("a serializable transaction sees all that came before it, even in a partition") {
+  TestCluster c(2, install<SerializableTransactions>());
+  c.cut("n0", "n1");
+  run(c, "n1", {write(1, 0)});
+  for (std::size_t i = 0; i < 10; ++i)
+    CHECK(run(c, c.ids()[i % 2], {read(1), write(1, i + 1)})[0][2] == i);
+}
+
+TEST_CASE("a node that is cut off replies to every transaction, and all agree after healing") {
+  TestCluster c(2, install<CausalTransactions>());
+  c.cut("n0", "n1");
+  run(c, "n0", {write(1, "a"), write(2, "a")});
+  run(c, "n1", {write(1, "b"), write(2, "b")});
+  CHECK(run(c, "n0", {read(1)}) == Json::array({{"r", 1, "a"}}));
+  CHECK(run(c, "n1", {read(1)}) == Json::array({{"r", 1, "b"}}));
+  c.heal();
+  c.run_for(3s);
+  const Json values = run(c, "n0", {read(1), read(2)});
+  CHECK(values[0][2] == values[1][2]);
+  CHECK(run(c, "n1", {read(1), read(2)}) == values);
+}
+
+TEST_CASE("a write replaces what its node could read") {
+  TestCluster c(2, install<CausalTransactions>());
+  for (int i = 0; i < 5; ++i) run(c, "n0", {write(1, i)});
+  c.run_for(1s);
+  run(c, "n1", {write(1, "new")});
+  c.run_for(1s);
+  for (const std::string& id : c.ids()) CHECK(run(c, id, {read(1)})[0][2] == "new");
+}
+
+TEST_CASE("a write of a restarted node replaces those from before") {
+  TestCluster c(3, install<CausalTransactions>());
+  for (const std::string& id : c.ids()) {
+    for (int i = 0; i < 5; ++i) run(c, id, {write(1, i)});
+    c.run_for(20s);  // the clocks of two restarted nodes may differ by as much
+    c.restart(id);
+    run(c, id, {write(1, id)});
+    c.run_for(1s);
+    for (const std::string& other : c.ids()) CHECK(run(c, other, {read(1)})[0][2] == id);
+  }
+}
+
+TEST_CASE("transactions are atomic and causal, whatever happens to messages") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    INFO("seed " << seed);
+    const bool is_serializable = seed % 2 == 0;
+    TestCluster c(
+        3, is_serializable ? install<SerializableTransactions>() : install<CausalTransactions>(),
+        seed);
+    c.disturb_links(30ms, 0.1);
+    // n0 counts, n1 copies what it reads from n0, and n2 what it reads from n1. So whoever reads a
+    // number must also read one that is at least as great from the node that it was copied from.
+    Random random(seed);
+    std::int64_t count = 0;
+    const std::vector<Json> read_all = {read("n0"), read("n1"), read("n2"), read("n2 again")};
+    // A serializable transaction needs several messages, so with losses it occasionally times out.
+    const auto read_on = [&](const std::string& id) {
+      const Json reply = c.request(id, txn(read_all));
+      return reply.is_null() && is_serializable ? run(c, id, read_all) : reply.at("txn");
+    };
+    for (int i = 0; i < 150; ++i) {
+      const std::size_t self = random.below(3);
+      const std::string& id = c.ids()[self];
+      std::vector<std::int64_t> numbers;
+      for (const Json& operation : read_on(id))
+        numbers.push_back(operation[2].is_null() ? 0 : operation[2].get<std::int64_t>());
+      REQUIRE(numbers[0] >= numbers[1]);
+      REQUIRE(numbers[1] >= numbers[2]);
+      REQUIRE(numbers[2] == numbers[3]);
+      const std::int64_t next = self == 0 ? ++count : numbers[self - 1];
+      if (random.chance(0.5)) c.ask(id, txn({write(id, next), write(id + " again", next)}));
+      c.run_for(from_ms(20 * exponential(random)));
+    }
+    c.run_for(10s);
+    for (const std::string& id : c.ids()) CHECK(read_on(id) == read_on("n0"));
+  }
+}
+
+TEST_CASE("acknowledged serializable transactions survive the death of all nodes") {
+  TestCluster c(3, install<SerializableTransactions>());
+  for (const std::string& id : c.ids()) run(c, id, {write(id, 1), write("last", id)});
+  c.restart_all();
+  for (const std::string& id : c.ids())
+    CHECK(run(c, id, {read("n0"), read("n1"), read("n2"), read("last")}) ==
+          Json({{"r", "n0", 1}, {"r", "n1", 1}, {"r", "n2", 1}, {"r", "last", "n2"}}));
+}
+
+TEST_CASE("a huge transaction, or one with a huge result, is refused and changes nothing") {
+  for (const Install& program :
+       {install<CausalTransactions>(), install<SerializableTransactions>()}) {
+    TestCluster c(3, program);
+    const std::string large(200'000, 'x');
+    run(c, "n2", {write(2, large)});
+    // Each transaction reads its own write, reads an earlier one, or is too large itself.
+    for (const auto& [operation, count] :
+         {std::pair(read(1), 5'000), {read(2), 100}, {write(3, large), 5}}) {
+      std::vector<Json> operations = {write(1, large)};
+      operations.insert(operations.end(), count, operation);
+      const RpcError error = RpcError::from_body(c.request("n2", txn(operations)));
+      REQUIRE(error.definite());
+      CHECK_THAT(error.what(), ContainsSubstring("the limit of"));
+    }
+    c.restart("n0");
+    c.run_for(10s);
+    for (const std::string& id : c.ids()) CHECK(run(c, id, {read(1)})[0][2].is_null());
+  }
+}
+
+TEST_CASE("a node that lacks many large pages prefers a snapshot of their size") {
+  TestCluster c(2, install<SerializableTransactions>());
+  const Json large = txn({write(1, std::string(50'000, 'x'))});
+  for (int i = 0; i < 150; ++i) c.request(i == 30 ? "n1" : "n0", large);
+  c.run_for(11s);
+  const auto messages = c.message_count();
+  CHECK(c.request("n1", large).contains("txn"));
+  CHECK(c.message_count() - messages < 30);
+}

@@ -1,0 +1,49 @@
+#include <set>
+
+#include "glomers/testing.hpp"
+#include "tests/catch.hpp"
+#include "unique_ids/unique_ids.hpp"
+
+using namespace glomers;
+
+namespace {
+
+std::string generate(TestNode& t) {
+  return t.request({{"type", "generate"}}).at("id");
+}
+
+}  // namespace
+
+TEST_CASE("an id is a UUID of version 7 with the time and the node's index") {
+  TestNode t(install<UniqueIds>());
+  t.init("n1", {"n0", "n1"});
+  t.advance(5ms);
+  // 2024-01-01 and 5 ms is 0x18cc251f405 ms since 1970.
+  const std::string id = generate(t);
+  CHECK(id.substr(0, 24) == "018cc251-f405-7000-8000-");
+  CHECK(id.size() == 36);
+  CHECK(generate(t).substr(0, 18) == "018cc251-f405-7001");
+}
+
+TEST_CASE("a node's ids only grow, even if the clock stands still for many of them") {
+  TestNode t(install<UniqueIds>());
+  t.init("n0", {"n0"});
+  std::string last;
+  for (int i = 0; i < 10'000; ++i) {  // more than the counter can count within a millisecond
+    if (i % 3000 == 0) t.advance(1ms);
+    const std::string id = generate(t);
+    REQUIRE(last < id);
+    last = id;
+  }
+}
+
+TEST_CASE("no two nodes, and no two starts of one node, generate the same id") {
+  std::set<std::string> ids;
+  for (const std::string node : {"n0", "n1", "n2"})
+    for (const std::uint64_t start : {1, 2, 3}) {
+      TestNode t(install<UniqueIds>(), start);
+      t.init(node, {"n0", "n1", "n2"});
+      for (int i = 0; i < 100; ++i) ids.insert(generate(t));
+    }
+  CHECK(ids.size() == 900);
+}

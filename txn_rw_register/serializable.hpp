@@ -1,0 +1,39 @@
+#pragma once
+
+// Beyond challenge 6: transactions that are strictly serializable, and survive any crash.
+
+#include "glomers/shared_log/shared_log.hpp"
+#include "txn_rw_register/transaction.hpp"
+
+namespace glomers {
+
+/// Every node runs all transactions in the order of the shared log, so there are no conflicts that
+/// could abort one (as in Calvin: Thomson et al., 2012).
+class SerializableTransactions {
+ public:
+  explicit SerializableTransactions(Node& node)
+      : log_(node,
+             {.apply = [this](const Json& txn) { return run(txn); },
+              .check = check_txn,
+              .save = [this] { return registers_; },
+              .load = [this](const Json& state) { registers_ = state.get<Json::object_t>(); }}) {
+    node.on("txn", [this, &node](const Message& request) {
+      const auto reply = [&node, request](const Json& result) {
+        node.reply(request, {{"type", "txn_ok"}, {"txn", result}});
+      };
+      log_.submit(read_txn(request), reply);
+    });
+  }
+
+ private:
+  Json run(const Json& txn) {
+    return run_txn(
+        txn, [this](const Json& key) { return registers_.value(to_text(key), Json()); },
+        [this](const Json& key, const Json& value) { registers_[to_text(key)] = value; });
+  }
+
+  Json registers_ = Json::object();  ///< by key, as JSON text
+  SharedLog log_;
+};
+
+}  // namespace glomers
