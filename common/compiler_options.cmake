@@ -25,9 +25,8 @@ disable_in_gcc(13 -Wno-stringop-overflow)
 disable_in_gcc("13|14" -Wno-dangling-reference)
 
 if(GLOMERS_SANITIZE)
-  # _GLIBCXX_ASSERTIONS checks indices, iterators and empty optionals. The checks that are turned
-  # off overlap with the address sanitizer's, and would double the time to compile.
-  add_compile_definitions(_GLIBCXX_ASSERTIONS)
+  # The checks that are turned off overlap with the address sanitizer's, and would double the time
+  # to compile.
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
     -fno-sanitize=null,alignment,vptr,object-size,pointer-overflow)
   add_link_options(-fsanitize=address,undefined)

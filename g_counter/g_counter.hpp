@@ -17,6 +17,8 @@ class GCounter {
     node.on("add", [this](const Message& request) { add(request); });
     node.on("read", [this](const Message& request) { read(request); });
   }
+  GCounter(const GCounter&) = delete;
+  GCounter& operator=(const GCounter&) = delete;
 
  private:
   /// Keeps a node's total below 2^53 for at least two million adds.
@@ -103,7 +105,7 @@ class GCounter {
     if (!is_refreshing_) refresh();
     // A new process has to wait: its cache may lack even the adds of this very client.
     if (readers_.size() == 1 && refreshed_at_ != long_ago)
-      read_timer_ = node_.after(max_read_delay, [this] { serve_readers(); });
+      read_timer_ = node_.after_detached(max_read_delay, [this] { serve_readers(); });
   }
 
   /// seq-kv may show a node any state since that node's last write, so this needs a recent write.
@@ -148,7 +150,7 @@ class GCounter {
         record = Record::from_json(result.get());
       } catch (const RpcError& error) {
         node_.log("cannot read key '" + id + "' of seq-kv: " + error.what());
-        node_.after(until_reply.timeout, [this, id, done] { read_record(id, done); });
+        node_.after_detached(until_reply.timeout, [this, id, done] { read_record(id, done); });
         return;
       }
       cache(id, record);

@@ -10,7 +10,7 @@ int main() {
     const auto delta = request.body.at("delta").get<std::int64_t>();
     seq_kv(node).read_or<std::int64_t>("sum", 0, [=, &node](const Result<std::int64_t>& sum) {
       seq_kv(node).write("sum", sum.get() + delta, [=, &node](const RpcResult& written) {
-        written.get();  // throws if there was an error
+        written.throw_if_failed();
         node.reply(request, {{"type", "add_ok"}});
       });
     });

@@ -24,7 +24,7 @@ void add(Node& node, std::int64_t& known, const Message& request) {
   const auto on_cas = [&, request, sum](const RpcResult& result) {
     if (result.failed_with(ErrorCode::precondition_failed))
       return fetch(node, known, [&, request] { add(node, known, request); });
-    result.get();  // throws after a timeout: the add may have counted, so it must not be repeated
+    result.throw_if_failed();  // after a timeout, the add may have counted, so do not repeat it
     known = std::max(known, sum);
     node.reply(request, {{"type", "add_ok"}});
   };

@@ -20,7 +20,8 @@ void update(Node& node, const Message& request, const std::string& key,
     const auto on_cas = [=, &node](const RpcResult& result) {
       if (result.failed_with(ErrorCode::precondition_failed))
         return update(node, request, key, change);
-      result.get();  // throws after a timeout: the write may have happened, so do not repeat it
+      result
+          .throw_if_failed();  // after a timeout, the write may have happened, so do not repeat it
       node.reply(request, reply);
     };
     lin_kv(node).cas(key, current.get(), next, IfMissing::create, on_cas);

@@ -50,6 +50,8 @@ class UniqueIds {
       node.reply(request, {{"type", "generate_ok"}, {"id", uuids_->next(node.wall_clock())}});
     });
   }
+  UniqueIds(const UniqueIds&) = delete;
+  UniqueIds& operator=(const UniqueIds&) = delete;
 
  private:
   std::optional<UuidGenerator> uuids_;  ///< set once the node knows its index

@@ -1,8 +1,20 @@
 #include "glomers/json.hpp"
 
+#include <cstdio>
+#include <cstdlib>
+
 // These are not inline, because every node would then compile nlohmann/json's serializer.
 
 namespace glomers {
+
+void fail_json_assertion(const char* condition) noexcept {
+  std::fprintf(
+      stderr,
+      "nlohmann/json: Assertion `%s' failed. Did [] look up a missing key in a const Json? "
+      "Use read_field() or at().\n",
+      condition);
+  std::abort();
+}
 
 std::string to_text(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);

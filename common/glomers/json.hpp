@@ -1,5 +1,7 @@
 #pragma once
 
+#include "glomers/json_assert.hpp"
+// That header must come first.
 #include <nlohmann/json.hpp>
 #include <string>
 

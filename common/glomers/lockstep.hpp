@@ -13,15 +13,13 @@
 //
 // For each step:
 //
-//   simulator:  NOW RECEIVED MESSAGE  the arguments of Node::deliver()
-//           or  NOW                   the argument of Node::advance()
+//   simulator:  NOW RECEIVED MESSAGE  the arguments of Host::deliver()
+//           or  NOW                   the argument of Host::advance()
 //   node:       MESSAGE               any number of times
 //               ^^done DUE            when its next timer is due; empty if it has none
 //           or  ^^broken INVARIANT    after an InvariantError; the node then exits
 
 #include <string_view>
-
-#include "glomers/node.hpp"
 
 namespace glomers::lockstep {
 
@@ -33,14 +31,5 @@ inline constexpr char mark = '\x1e';
 inline constexpr std::string_view ready = "ready ";
 inline constexpr std::string_view done = "done ";
 inline constexpr std::string_view broken = "broken ";
-
-/// Whether a simulator has started this process.
-bool is_enabled();
-
-/// Reads the simulator's first line. Later calls return the same, for programs with several nodes.
-Node::Options read_options();
-
-/// Takes steps until the input ends. Returns the exit status, as Node::run() does.
-int run(Node& node);
 
 }  // namespace glomers::lockstep

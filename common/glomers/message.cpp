@@ -66,9 +66,8 @@ bool RpcError::definite() const {
   return std::ranges::count(codes, code) > 0;
 }
 
-RpcResult result_of_reply(const Json& body) {
-  if (body.at("type") == "error") return {std::nullopt, RpcError::from_body(body)};
-  return {body, std::nullopt};
+RpcError RpcError::as_indefinite() const {
+  return {definite() ? ErrorCode::crash : code, what()};
 }
 
 }  // namespace glomers

@@ -27,7 +27,8 @@ namespace glomers {
 constexpr Time default_reply_limit = 3500ms;
 
 /// How many times a request is sent, and how long each attempt waits for a reply. An attempt also
-/// fails if the reply is temporarily-unavailable or an indefinite error.
+/// fails if the reply is temporarily-unavailable or an indefinite error. The next one then follows
+/// at the timeout, or after a second if that is `never`.
 struct RetryPolicy {
   static constexpr int unlimited = std::numeric_limits<int>::max();
 
@@ -44,66 +45,53 @@ struct RetryPolicy {
 ///   int main() {
 ///     Node node;
 ///     node.on("echo", [&](const Message& request) {
-///       node.reply(request, {{"type", "echo_ok"}, {"echo", request.body.at("echo")}});
+///       node.reply(request, {{"type", "echo_ok"}, {"echo", read_field(request.body, "echo")}});
 ///     });
 ///     return node.run();
 ///   }
 ///
-/// Only run() does input and output. It is the node's host: it passes in messages and the time, and
-/// takes out the messages to send. A unit test can take its place.
+/// Only run() does input and output. A unit test or a simulator can take its place (host.hpp).
 ///
-/// A handler may throw, and so may a callback that it passes to rpc(). The node then logs the
-/// exception and replies to the request: with an RpcError as it is, and with crash for any other
-/// exception, or for malformed-request in a callback. Only an InvariantError (ensure.hpp) or a lack
-/// of memory terminates the node.
+/// A callback of rpc() or after() *belongs to* the request that was being handled when it was set.
+/// If a handler or such a callback throws, the node logs the exception and replies to that request:
+/// with an RpcError as it is, and with crash for any other exception, or for malformed-request in a
+/// callback. Only an InvariantError (ensure.hpp) or a lack of memory terminates the node.
 ///
-/// A callback may run after the handler has returned, so it must capture the request by value.
+/// A callback runs after the handler has returned, so it must capture the request by value.
 class Node {
  public:
   using Handler = std::function<void(const Message&)>;
   using RpcCallback = std::function<void(const RpcResult&)>;
 
-  // For the application.
-
   /// Creates the node of this process.
   Node();
+  Node(const Node&) = delete;
+  Node& operator=(const Node&) = delete;
 
   /// Runs the node on standard input and output until the input ends. Returns the exit status: 0,
-  /// or 255 after an InvariantError. A simulator may supply the time (lockstep.hpp).
+  /// or 255 if an invariant breaks, or reading or writing fails.
   int run();
 
-  /// Registers the handler for a type of message, before init. Each type has only one handler.
-  void on(const std::string& type, Handler handler);
+  // Handlers. Register them before init.
 
-  /// The same for a message whose body is a struct (body.hpp): node.on<Add>(handler).
-  template <class Body>
-  void on(std::function<void(const Message&, const Body&)> handler) {
-    on(Body::type, [handler](const Message& m) { handler(m, from_body<Body>(m.body)); });
-  }
+  /// Registers the only handler for a type of message.
+  void on(const std::string& type, Handler handler);
 
   /// Like on(), for a message that only other nodes may send. Clients get not-supported.
   void on_peer(const std::string& type, Handler handler);
-  template <class Body>
-  void on_peer(std::function<void(const Message&, const Body&)> handler) {
-    on_peer(Body::type, [handler](const Message& m) { handler(m, from_body<Body>(m.body)); });
-  }
 
-  /// Calls back when the node knows its id, before it replies to init.
+  /// Calls back when the node knows its id, before it replies to init. An exception ends the node.
   void on_init(std::function<void()> callback);
 
   /// Calls back when the other nodes can be expected to run as well: at the first message after
   /// init, or after a few seconds.
   void on_ready(std::function<void()> callback);
 
-  /// Replies to a request. Clients get only the first reply, and none if their request is older
-  /// than the reply limit. The log shows the replies that were dropped.
+  // Messages. These throw std::invalid_argument unless the body is an object.
+
+  /// Replies to a request. A client gets only the first reply, and none once its request has
+  /// expired. The log shows dropped replies, and requests that get none.
   void reply(const Message& request, Json body);
-
-  /// Whether a client's request can no longer get a reply, so that retrying for it is pointless.
-  bool has_expired(const Message& request) const;
-
-  /// Sets the reply limit, for clients that do not give up after 5 s. May be `never`.
-  void set_reply_limit(Time limit) { reply_limit_ = limit; }
 
   /// Sends a message that needs no reply.
   void send(const std::string& dest, Json body);
@@ -112,35 +100,54 @@ class Node {
   /// attempts the request may be carried out more than once.
   void rpc(const std::string& dest, Json body, RpcCallback callback, RetryPolicy policy = {});
 
-  /// Calls back once after the delay.
+  // Timers. One that is set before init starts at init.
+
+  /// Calls back once after the delay. The timer belongs to the current request.
   TimerId after(Time delay, std::function<void()> callback);
 
-  /// Calls back after each period, for as long as the node lives.
+  /// Like after(), but the timer belongs to no request, so its exceptions are only logged. Use this
+  /// for a timer that serves several requests, or none.
+  TimerId after_detached(Time delay, std::function<void()> callback);
+
+  /// Calls back after each period, which must be positive. The timer is detached, and never ends.
   void every(Time period, std::function<void()> callback);
 
-  /// Cancels a timer of after(). Does nothing if it has run.
-  void cancel(const TimerId& timer);
+  /// Cancels a timer. Does nothing if it has run.
+  void cancel(const TimerId& timer) { timers_.cancel(timer); }
 
-  /// Writes a line to the node's log.
-  void log(const std::string& text) const;
+  // Requests that wait.
+
+  /// Whether a client's request is older than the reply limit, so that retrying for it is
+  /// pointless.
+  bool has_expired(const Message& request) const { return now_ >= request.expires_at; }
+
+  /// Sets the reply limit, for clients that do not leave after 5 s. May be `never`.
+  void set_reply_limit(Time limit) { reply_limit_ = limit; }
+
+  /// Code that queues callbacks stores the current request, which may be null, with each. It later
+  /// calls them with run_as_handler(), so that each belongs to its own request.
+  using Request = std::shared_ptr<const Message>;
+  Request current_request() const { return current_request_; }
+  void run_as_handler(const Request& request, const std::function<void()>& f);
+
+  // The node's surroundings. The cluster is known from init on.
 
   const std::string& id() const { return id_; }
   const std::vector<std::string>& ids() const { return ids_; }  ///< of all nodes of the cluster
   std::vector<std::string> peers() const;                       ///< ids() without this node
   std::size_t index() const { return index_; }                  ///< this node's position in ids()
-  bool is_node(const std::string& id) const;                    ///< as opposed to a client
 
   Time now() const { return now_; }
   Time wall_clock() const { return now_ + options_.wall_clock_offset; }  ///< since 1970
   Random& random() { return random_; }
 
-  /// Code that defers a callback stores the current request with it, and later calls it with
-  /// run_as_handler(), so that an exception becomes the reply to that request. Null in a timer.
-  using Request = std::shared_ptr<const Message>;
-  Request current_request() const { return current_request_; }
-  void run_as_handler(const Request& request, const std::function<void()>& f);
+  /// Writes a line to the node's log.
+  void log(const std::string& text) const;
 
-  // For the host.
+ private:
+  friend class Host;
+
+  enum class Phase { created, initialized, ready };
 
   struct Options {
     std::uint64_t seed = 0;     ///< of random(); different each time a node starts
@@ -148,28 +155,6 @@ class Node {
     std::function<void(const std::string& line)> log_sink = nullptr;
   };
 
-  explicit Node(Options options);
-  Node(const Node&) = delete;
-  Node& operator=(const Node&) = delete;
-
-  /// Keeps an object alive as long as the node, for hosts that have no main() to own it.
-  void keep(std::shared_ptr<void> object);
-
-  /// Handles a message. `received` is the earliest time at which it may have arrived, which is
-  /// before `now` if the process was stopped.
-  void deliver(Message message, Time now, Time received);
-  void deliver(Message message, Time now) { deliver(std::move(message), now, now); }
-  /// The same for a line of input. Logs and ignores one that is not a message.
-  void deliver_line(std::string_view line, Time now, Time received);
-
-  /// Runs the timers that are due. Must be called when next_due() is reached.
-  void advance(Time now);
-  std::optional<Time> next_due() const { return timers_.next_due(); }
-
-  /// Returns the messages to send since the last call, in order.
-  std::vector<Message> take_output();
-
- private:
   /// A request that was sent and has no reply yet.
   struct Call {
     std::string dest;
@@ -177,21 +162,26 @@ class Node {
     RpcCallback callback;
     RetryPolicy policy;
     int attempts = 0;      ///< so far
-    Request request = {};  ///< the one in whose handler rpc() was called
+    Request request = {};  ///< the one that the callback belongs to
     TimerId timeout = {};
   };
 
-  struct Output {
-    Message message;
-    Time expires = never;  ///< when its client may have left
+  /// A client's request that has no reply yet.
+  struct Unanswered {
+    Request request;
+    TimerId overdue = {};
   };
 
-  bool initialized() const { return !id_.empty(); }
-  void set_time(Time now);
+  explicit Node(Options options);
+
+  bool is_node(const std::string& id) const;
+  void receive(Message message, Time received);
   void handle(const Message& message);
   void handle_init(const Message& message);
   void become_ready();
   void fail(const Request& request, std::string_view prefix, const RpcError& error);
+  void watch_for_reply(const Request& request);
+  void log_unanswered(const Message& request) const;
   void log_dropped(const std::string& client, const Json& reply) const;
   void attempt(std::int64_t msg_id);
   void handle_reply(const Message& reply);
@@ -199,23 +189,27 @@ class Node {
 
   Options options_;
   Random random_;
-  std::vector<std::shared_ptr<void>> kept_;
+  Phase phase_ = Phase::created;
   std::string id_;
   std::vector<std::string> ids_;
   std::size_t index_ = 0;
   std::optional<std::int64_t> init_id_;  ///< Message::id of init
-  Time now_{0};
+
   std::map<std::string, Handler> handlers_;
   std::vector<std::function<void()>> on_init_;
   std::vector<std::function<void()>> on_ready_;
   Request current_request_;
+
+  Time now_{0};
+  Time uptime_{0};  ///< since init; the clock of the timers
   Timers timers_;
+
   std::map<std::int64_t, Call> calls_;  ///< by msg_id
   std::int64_t last_msg_id_ = 0;
   Time reply_limit_ = default_reply_limit;
-  /// Requests of clients without a reply, by client and msg_id, with the time of their arrival.
-  std::map<std::pair<std::string, Json>, Time> unanswered_;
-  std::vector<Output> output_;
+  std::map<std::pair<std::string, Json>, Unanswered> unanswered_;  ///< by client and msg_id
+  std::vector<Message> output_;
+  std::vector<std::shared_ptr<void>> kept_;  ///< last, so that their destructors may use the node
 };
 
 }  // namespace glomers

@@ -27,7 +27,7 @@ class Replies {
   std::function<void(const Result<T>&)> expect(const std::string& name) {
     ++state_->pending;
     return [state = state_, name](const Result<T>& result) {
-      state->results[name] = result;
+      state->results.insert_or_assign(name, result);
       if (--state->pending == 0 && state->done) state->done(state->results);
     };
   }

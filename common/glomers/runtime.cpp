@@ -1,18 +1,41 @@
-// The main loop of a node's process in real time: the only code that reads the system's clocks.
+// The main loop of a node's process, in real time or in lockstep with a simulator. This is the only
+// code that exchanges messages with the system, or reads its clocks.
 
 #include <poll.h>
 #include <sys/random.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <charconv>
 #include <chrono>
+#include <csignal>
 #include <cstdio>
+#include <cstdlib>
+#include <system_error>
 
+#include "glomers/host.hpp"
 #include "glomers/lockstep.hpp"
-#include "glomers/node.hpp"
 
 namespace glomers {
 namespace {
+
+constexpr int failure_status = 255;
+
+[[noreturn]] void throw_io_error(const char* what) {
+  throw std::system_error(errno, std::generic_category(), what);
+}
+
+void print_output(Host& host) {
+  for (const Message& message : host.take_output()) std::puts(to_line(message).c_str());
+}
+
+void flush_output() {
+  if (std::fflush(stdout) != 0 || std::ferror(stdout))
+    throw_io_error("cannot write standard output");
+}
+
+// Real time.
 
 /// The process checks its input at least this often, so it knows how old a message can be.
 constexpr Time max_sleep = 500ms;
@@ -23,37 +46,35 @@ Time now() {
   return std::chrono::steady_clock::now() - started_at;
 }
 
-Node::Options real_time_options() {
+Host::Options real_time_options() {
   // Not std::random_device: it may ask the processor, which no tracer can make repeatable.
   std::uint64_t seed = 0;
   ensure(getentropy(&seed, sizeof seed) == 0, "the system provides random numbers");
   return {seed, std::chrono::system_clock::now().time_since_epoch() - now()};
 }
 
-/// Handles the complete lines, and leaves the rest in `input`.
-void handle_lines(Node& node, std::string& input, Time received) {
-  std::size_t start = 0;
-  for (std::size_t end; (end = input.find('\n', start)) != std::string::npos; start = end + 1)
-    node.deliver_line(std::string_view(input).substr(start, end - start), now(), received);
-  input.erase(0, start);
-}
-
-/// Knows how old the input can be. Messages carry no time, and the process may have been stopped
-/// while they arrived. All that is known is that they arrived after the last poll of the input.
+/// Estimates when input arrived, so that the node does not reply to a client that has left. This
+/// serves the `pause` fault, which Maelstrom gained after release 0.2.4.
 ///
-/// If the pipe filled up during a stop, not even that holds: the sender has a *backlog* of old
+/// Messages carry no time. Input that wakes a sleeping process is new. But if the process was busy
+/// or stopped, all that is known is that the input arrived after the previous poll. A stop that
+/// fits into one sleep goes unnoticed, and the reply limit leaves a margin for it.
+///
+/// If the pipe filled up during a stop, the input may be older still: the sender has a *backlog* of
 /// messages, which it writes once there is room.
 class ArrivalTimes {
  public:
-  /// Returns the earliest time at which the bytes that have just been read may have been sent.
-  Time on_input(Time polled_at, std::size_t bytes) {
+  /// Returns the arrival time of the bytes that have just been read, after a poll that slept so
+  /// long.
+  Time on_input(Time polled_at, Time slept, std::size_t bytes) {
     const Time previous_poll = std::exchange(last_poll_, polled_at);
     if (backlog_ && now() > backlog_->deadline) backlog_.reset();
     const bool was_stopped = now() > previous_poll + 3 * max_sleep;
     if (was_stopped && bytes >= min_full_pipe_bytes && !backlog_)
       backlog_ = {previous_poll, now() + max_backlog_time};
     last_input_ = now();
-    return backlog_ ? backlog_->since : previous_poll;
+    if (backlog_) return backlog_->since;
+    return slept <= max_sleep + max_wake_up_delay ? previous_poll + slept : previous_poll;
   }
 
   void on_silence(Time polled_at) {
@@ -67,6 +88,8 @@ class ArrivalTimes {
   }
 
  private:
+  /// A poll that returns this long after its deadline was probably stopped.
+  static constexpr Time max_wake_up_delay = 100ms;
   /// The smallest pipes have two pages, and messages may fill only half of each.
   static constexpr std::size_t min_full_pipe_bytes = 4096;
   /// A backlog has ended when the input is silent for longer than a busy machine delays a sender.
@@ -91,45 +114,118 @@ int wait_for_input(Time deadline) {
   return poll(&in, 1, static_cast<int>(timeout / 1ms) + 1);
 }
 
-void run_in_real_time(Node& node) {
-  std::string input;
+/// Appends the bytes to the incomplete line, and handles each line that they complete.
+void handle_input(Host& host, std::string& line, std::string_view bytes, Time received) {
+  for (std::size_t end; (end = bytes.find('\n')) != bytes.npos; bytes.remove_prefix(end + 1)) {
+    line += bytes.substr(0, end);
+    host.deliver_line(std::exchange(line, {}), now(), received);
+  }
+  line += bytes;
+}
+
+void run_in_real_time(Host host) {
+  std::string line;
   std::vector<char> buffer(1 << 20);  // as large as a pipe can be, so that one read empties it
   ArrivalTimes arrivals;
   for (;;) {
     const Time began = now();
-    const int ready =
-        wait_for_input(std::min(node.next_due().value_or(never), arrivals.poll_deadline()));
-    if (ready == 0) arrivals.on_silence(began);
+    const Time deadline = std::min(host.next_due().value_or(never), arrivals.poll_deadline());
+    const int ready = wait_for_input(deadline);
+    if (ready < 0 && errno != EINTR) throw_io_error("cannot wait for standard input");
+    if (ready == 0) arrivals.on_silence(std::max(began, deadline));
     if (ready > 0) {
       const Time polled_at = now();
       const ssize_t size = read(STDIN_FILENO, buffer.data(), buffer.size());
-      if (size <= 0 && input.empty()) return;
+      if (size < 0 && (errno == EINTR || errno == EAGAIN)) continue;
+      if (size < 0) throw_io_error("cannot read standard input");
+      if (size == 0 && line.empty()) return host.end_input();
       // The last line may lack its newline.
       const auto bytes = size > 0 ? std::string_view(buffer.data(), std::size_t(size)) : "\n";
-      input += bytes;
-      handle_lines(node, input, arrivals.on_input(polled_at, bytes.size()));
+      const Time received = arrivals.on_input(polled_at, polled_at - began, bytes.size());
+      handle_input(host, line, bytes, received);
     }
-    node.advance(now());
-    for (const Message& message : node.take_output()) std::puts(to_line(message).c_str());
-    std::fflush(stdout);
+    host.advance(now());
+    print_output(host);
+    flush_output();
   }
+}
+
+// Lockstep: see lockstep.hpp.
+
+bool is_in_lockstep() {
+  return std::getenv(lockstep::variable) != nullptr;
+}
+
+/// Returns the next line, which is valid until the next call, or "" at the end of the input.
+std::string_view read_line() {
+  static char* buffer = nullptr;
+  static std::size_t capacity = 0;
+  const ssize_t size = getline(&buffer, &capacity, stdin);
+  return size > 0 ? std::string_view(buffer, static_cast<std::size_t>(size)) : "";
+}
+
+/// Removes a number and the character after it from the text.
+template <class Number>
+Number take_number(std::string_view& text) {
+  Number number = 0;
+  const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
+  text.remove_prefix(std::min(static_cast<std::size_t>(end - text.data()) + 1, text.size()));
+  return number;
+}
+
+void print_marked(std::string_view word, const std::string& text) {
+  std::puts((lockstep::mark + std::string(word) + text).c_str());
+}
+
+Host::Options lockstep_options() {
+  static const std::string first_line(read_line());  // a program may create several nodes
+  std::string_view text = first_line;
+  const auto seed = take_number<std::uint64_t>(text);
+  return {seed, Time(take_number<Time::rep>(text))};
+}
+
+void take_step(Host& host, std::string_view line) {
+  const Time time(take_number<Time::rep>(line));
+  if (line.empty()) return host.advance(time);
+  const Time received(take_number<Time::rep>(line));
+  host.deliver_line(line, time, received);
+}
+
+void run_in_lockstep(Host host) {
+  print_marked(lockstep::ready, "");
+  flush_output();
+  for (std::string_view line = read_line(); !line.empty(); line = read_line()) {
+    take_step(host, line);
+    print_output(host);
+    const std::optional<Time> due = host.next_due();
+    print_marked(lockstep::done, due ? std::to_string(due->count()) : "");
+    flush_output();
+  }
+  if (std::ferror(stdin)) throw_io_error("cannot read standard input");
 }
 
 }  // namespace
 
-Node::Node() : Node(lockstep::is_enabled() ? lockstep::read_options() : real_time_options()) {
+Node::Node() : Node(is_in_lockstep() ? lockstep_options() : real_time_options()) {
   options_.log_sink = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
 }
 
 int Node::run() {
-  if (lockstep::is_enabled()) return lockstep::run(*this);
+  std::signal(SIGPIPE, SIG_IGN);  // so that a closed pipe is reported like any other error
   try {
-    run_in_real_time(*this);
+    if (is_in_lockstep())
+      run_in_lockstep(Host(*this));
+    else
+      run_in_real_time(Host(*this));
     return 0;
   } catch (const InvariantError& error) {
     log(error.what());
-    return 255;
+    if (is_in_lockstep()) print_marked(lockstep::broken, error.invariant);
+    std::fflush(stdout);
+  } catch (const std::system_error& error) {
+    log(error.what());
   }
+  return failure_status;
 }
 
 }  // namespace glomers

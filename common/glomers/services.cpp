@@ -1,10 +1,35 @@
 #include "glomers/services.hpp"
 
-namespace glomers {
+#include <algorithm>
 
-void Kv::send_read(const Json& key, Node::RpcCallback callback, RetryPolicy policy) {
+namespace glomers {
+namespace {
+
+/// Returns what the function returns or throws, unless that must end the node.
+Result<Json> result_of(const std::function<Json()>& f) {
+  try {
+    return f();
+  } catch (const InvariantError&) {
+    throw;
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const RpcError& error) {
+    return error;
+  } catch (const std::exception& error) {
+    return RpcError(ErrorCode::crash, error.what());
+  } catch (...) {
+    return RpcError(ErrorCode::crash, "unknown exception");
+  }
+}
+
+}  // namespace
+
+void Kv::send_read(const Json& key, ReadCallback<Json> callback, RetryPolicy policy) {
+  const auto on_reply = [callback = std::move(callback)](const RpcResult& reply) {
+    callback(reply.ok() ? result_of([&] { return read_field(reply.get(), "value"); }) : reply);
+  };
   policy.is_read_only = true;
-  node_.rpc(service_, {{"type", "read"}, {"key", key}}, std::move(callback), policy);
+  node_.rpc(service_, {{"type", "read"}, {"key", key}}, on_reply, policy);
 }
 
 void Kv::write(const Json& key, const Json& value, Node::RpcCallback callback, RetryPolicy policy) {
@@ -17,6 +42,46 @@ void Kv::cas(const Json& key, const Json& from, const Json& to, IfMissing if_mis
   Json body = {{"type", "cas"}, {"key", key}, {"from", from}, {"to", to}};
   if (if_missing == IfMissing::create) body["create_if_not_exists"] = true;
   node_.rpc(service_, std::move(body), std::move(callback), policy);
+}
+
+// The steps of update(). Their callbacks copy this object, because it is usually a temporary.
+
+void Kv::attempt(Update update) {
+  ++update.attempts;
+  update.started_at = node_.now();
+  const auto on_read = [*this, update](const Result<Json>& current) mutable {
+    if (!current.ok()) return update.callback(current);
+    write_back(update, current.get());
+  };
+  read_or<Json>(update.key, update.initial, on_read, {.timeout = update.policy.timeout});
+}
+
+void Kv::write_back(const Update& update, const Json& current) {
+  const Result<Json> next = result_of([&] { return update.change(current); });
+  // Json's own comparison would confuse -1 with 2^64 - 1.
+  if (!next.ok() || to_text(next.get()) == to_text(current)) return update.callback(next);
+  const auto on_cas = [*this, update, next](const RpcResult& result) mutable {
+    if (result.failed_with(ErrorCode::precondition_failed)) return back_off(update);
+    update.callback(result.ok() ? next : result);
+  };
+  cas(update.key, current, next.get(), IfMissing::create, on_cas,
+      {.timeout = update.policy.timeout});
+}
+
+/// Without a random pause, the same writer could lose every race. The pause follows the duration of
+/// an attempt, so it suits any network. It does not grow, or newer requests would starve older
+/// ones.
+void Kv::back_off(const Update& update) {
+  const RpcError gave_up(ErrorCode::timeout, "gave up updating key " + truncated(update.key) +
+                                                 " after " + std::to_string(update.attempts) +
+                                                 " conflicts");
+  if (update.attempts == update.policy.attempts) return update.callback(gave_up);
+  const Time max_pause = std::max<Time>(node_.now() - update.started_at, 1ms);
+  node_.after(node_.random().between(0s, max_pause), [*this, update, gave_up]() mutable {
+    const Node::Request request = node_.current_request();
+    if (request && node_.has_expired(*request)) return update.callback(gave_up);
+    attempt(update);
+  });
 }
 
 }  // namespace glomers

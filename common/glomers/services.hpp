@@ -14,8 +14,15 @@ enum class IfMissing {
   create  ///< whatever value was expected
 };
 
+/// How long Kv::update() keeps trying.
+struct UpdatePolicy {
+  int attempts = 100;  ///< each is a read and a compare-and-set
+  Time timeout = 1s;   ///< of each of these requests
+};
+
 /// A client of a key-value service of Maelstrom. Keys are any JSON value; values any type that a
-/// field of a body may have (body.hpp). Each call calls back exactly once.
+/// field of a body may have (body.hpp). Each call calls back exactly once, even if this object is
+/// gone by then.
 class Kv {
  public:
   Kv(Node& node, std::string service) : node_(node), service_(std::move(service)) {}
@@ -26,16 +33,8 @@ class Kv {
   /// Reads a key. Fails with key-does-not-exist if it was never written.
   template <class T>
   void read(const Json& key, ReadCallback<T> callback, RetryPolicy policy = {}) {
-    const auto on_reply = [callback](const RpcResult& reply) {
-      Result<T> result{std::nullopt, reply.error};
-      try {
-        if (reply.ok()) result.value.emplace(read_field<T>(*reply.value, "value"));
-      } catch (const RpcError& error) {
-        result = {std::nullopt, error};
-      }
-      callback(result);
-    };
-    send_read(key, on_reply, policy);
+    send_read(
+        key, [callback](const Result<Json>& value) { callback(convert<T>(value)); }, policy);
   }
 
   /// The same, with a value for a key that was never written.
@@ -44,7 +43,7 @@ class Kv {
                RetryPolicy policy = {}) {
     const auto on_read = [fallback, callback](const Result<T>& result) {
       const bool is_new = result.failed_with(ErrorCode::key_does_not_exist);
-      callback(is_new ? Result<T>{fallback, std::nullopt} : result);
+      callback(is_new ? Result<T>(fallback) : result);
     };
     read<T>(key, on_read, policy);
   }
@@ -60,8 +59,52 @@ class Kv {
   void cas(const Json& key, const Json& from, const Json& to, IfMissing if_missing,
            Node::RpcCallback callback, RetryPolicy policy = {});
 
+  /// Atomically replaces a key's value with `change(value)`, and calls back with the new value. A
+  /// key that was never written has the value `initial`.
+  ///
+  /// It reads the key and writes it with cas(). If another write came in between, it starts again
+  /// after a random pause, so `change` may run several times. It skips a write that would change
+  /// nothing, and so is then only as fresh as a read. The callback gets these errors:
+  ///
+  /// - timeout, if the attempts are used up or the current request has expired;
+  /// - what `change` throws, as crash unless it is an RpcError;
+  /// - any other error of the read or the cas. Neither is repeated.
+  ///
+  /// If the network duplicates a cas, the change may be applied twice. Maelstrom's never does.
+  template <class T>
+  void update(const Json& key, const T& initial, std::type_identity_t<std::function<T(T)>> change,
+              std::type_identity_t<ReadCallback<T>> callback, UpdatePolicy policy = {}) {
+    ensure(policy.attempts > 0, "an update's attempts are positive");
+    attempt({key, initial,
+             [change](const Json& value) { return Json(change(read_value<T>(value, "value"))); },
+             [callback](const Result<Json>& value) { callback(convert<T>(value)); }, policy});
+  }
+
  private:
-  void send_read(const Json& key, Node::RpcCallback callback, RetryPolicy policy);
+  struct Update {
+    Json key;
+    Json initial;
+    std::function<Json(const Json&)> change;
+    ReadCallback<Json> callback;
+    UpdatePolicy policy;
+    int attempts = 0;    ///< so far
+    Time started_at{0};  ///< of the last one
+  };
+
+  template <class T>
+  static Result<T> convert(const Result<Json>& value) {
+    if (!value.ok()) return value.error();
+    try {
+      return read_value<T>(value.get(), "value");
+    } catch (const RpcError& error) {
+      return error;
+    }
+  }
+
+  void send_read(const Json& key, ReadCallback<Json> callback, RetryPolicy policy);
+  void attempt(Update update);
+  void write_back(const Update& update, const Json& current);
+  void back_off(const Update& update);
 
   Node& node_;
   std::string service_;
@@ -75,6 +118,12 @@ inline Kv seq_kv(Node& node) {
 /// Linearizable: a read sees every write that was acknowledged before it.
 inline Kv lin_kv(Node& node) {
   return {node, "lin-kv"};
+}
+
+/// Eventually consistent: a read may miss any recent write, even this node's own, and the last
+/// write wins. Its cas() never creates a key, and is not atomic, so neither is update().
+inline Kv lww_kv(Node& node) {
+  return {node, "lww-kv"};
 }
 
 }  // namespace glomers

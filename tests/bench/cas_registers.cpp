@@ -28,7 +28,8 @@ void attempt(Node& node, const Message& request) {
     if (next == current.get()) return node.reply(request, reply);
     const auto on_written = [=, &node](const RpcResult& result) {
       if (result.failed_with(ErrorCode::precondition_failed)) return attempt(node, request);
-      result.get();  // throws after a timeout: the write may have happened, so do not repeat it
+      result
+          .throw_if_failed();  // after a timeout, the write may have happened, so do not repeat it
       node.reply(request, reply);
     };
     lin_kv(node).cas("registers", current.get(), next, IfMissing::create, on_written,

@@ -64,7 +64,7 @@ class LogCluster : public TestCluster {
             node_count,
             [this, latency_budget](Node& node) {
               const auto on_value = [this](const auto& id, const auto& v) { held_[id].insert(v); };
-              node.keep(std::make_shared<LogNode>(node, latency_budget, on_value));
+              Host(node).keep(std::make_shared<LogNode>(node, latency_budget, on_value));
             },
             seed) {
     run_for(10s);

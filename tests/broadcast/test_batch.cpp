@@ -39,7 +39,7 @@ struct Follower : FollowerState, TestNode {
           };
           const auto owner =
               std::make_shared<CausalBroadcast>(node, CausalBroadcast::Options{deliver, check});
-          node.keep(owner);
+          Host(node).keep(owner);
           broadcast = owner.get();
           node.on("append", [this](const Message&) { broadcast->append("y"); });
         }) {

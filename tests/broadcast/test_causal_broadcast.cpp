@@ -278,7 +278,7 @@ TEST_CASE("25 nodes keep the latency budget with few messages, even after one ha
     node.on("append", [&node, broadcast = broadcast.get()](const Message&) {
       broadcast->append(node.now().count());
     });
-    node.keep(broadcast);
+    Host(node).keep(broadcast);
   });
   c.set_latency(100ms);
   const auto load = [&](int entries) {

@@ -1,6 +1,7 @@
 // The node that test_runtime.cpp runs as a process.
 
 #include <csignal>
+#include <nlohmann/json.hpp>  // before the library, which must keep its assertions all the same
 
 #include "glomers/node.hpp"
 
@@ -24,6 +25,11 @@ int main(int argc, char** argv) {
     });
     if (request.body.contains("stop")) std::raise(SIGSTOP);
   });
+  node.on("age", [&](const Message& request) {
+    const double age_ms = reply_limit_ms - to_ms(request.expires_at - node.now());
+    node.reply(request, {{"type", "age_ok"}, {"ms", age_ms}});
+  });
+  node.on("typo", [&](const Message& request) { node.reply(request, request.body["ehco"]); });
   node.on("break", [](const Message&) { ensure(false, "a node is whole"); });
   return node.run();
 }

@@ -1,3 +1,5 @@
+#include <sys/resource.h>
+
 #include <thread>
 
 #include "glomers/json.hpp"
@@ -211,4 +213,62 @@ TEST_CASE("a broken invariant ends the node with status 255") {
   CHECK(p.wait() == 255);
   CHECK(p.read_line().empty());
   CHECK_THAT(p.read_errors(), ContainsSubstring("broken invariant: a node is whole"));
+}
+
+TEST_CASE("looking up a missing key with brackets aborts with a message") {
+  Ready p;
+  p.write(request(2, {{"type", "typo"}}));
+  CHECK(p.read_line().empty());
+  p.close_input();
+  CHECK(p.wait() == 1000 + SIGABRT);
+  CHECK_THAT(p.read_errors(), ContainsSubstring("missing key"));
+}
+
+TEST_CASE("a node that cannot read or write says so, and ends with status 255") {
+  for (const std::string variable : {"", "GLOMERS_LOCKSTEP_V1=1"}) {
+    for (const auto& [redirection, error] :
+         {std::pair("</", "cannot read"), {"1</dev/null", "cannot write"}}) {
+      const std::string script = R"(printf %s "$1" | )" + variable + R"( "$0" )" + redirection;
+      Process p({"/bin/sh", "-c", script, RUNTIME_NODE, init});
+      CHECK(p.wait() == 255);
+      CHECK_THAT(p.read_errors(), ContainsSubstring(error));
+    }
+  }
+}
+
+TEST_CASE("when the input ends, the log names the requests without a reply") {
+  Ready p;
+  p.write(request(2, {{"type", "later"}, {"ms", 600'000}}));
+  p.close_input();
+  CHECK_THAT(p.read_errors(), ContainsSubstring("has not replied to 'later' from c1"));
+}
+
+TEST_CASE("the time for which a node was idle does not count towards a request's age") {
+  Ready p;
+  // A busy machine makes some requests look older. Counting the idle time would add 400 ms to all.
+  double age_ms = 1000;
+  for (int id = 2; id < 22 && age_ms >= 100; ++id) {
+    std::this_thread::sleep_for(900ms);
+    p.write(request(id, {{"type", "age"}}));
+    age_ms = p.read_body().at("ms");
+  }
+  CHECK(age_ms < 100);
+}
+
+TEST_CASE("reading a line takes linear time") {
+  const auto user_time_of_children = [] {
+    rusage usage{};
+    getrusage(RUSAGE_CHILDREN, &usage);
+    return Time(usage.ru_utime.tv_sec * 1s + usage.ru_utime.tv_usec * 1us);
+  };
+  const auto cost_of = [&](int lines, std::size_t bytes_per_line) {
+    const Time before = user_time_of_children();
+    RuntimeNode p;
+    for (int i = 0; i < lines; ++i) p.write(std::string(bytes_per_line, 'x') + '\n');
+    p.close_input();
+    REQUIRE(p.wait() == 0);
+    return user_time_of_children() - before;
+  };
+  // The constant covers the clock's resolution. Searching the whole line after each read took 8 s.
+  CHECK(cost_of(1, 128 << 20) < 10 * cost_of(128, 1 << 20) + 500ms);
 }

@@ -34,6 +34,19 @@ auto store_in(std::optional<Result<T>>& result) {
   };
 }
 
+int increment(int value) {
+  return value + 1;
+}
+
+/// Answers `next` with the next value of a counter in lin-kv.
+void install_tickets(Node& node) {
+  node.on("next", [&node](const Message& request) {
+    lin_kv(node).update<int>("k", 0, increment, [&node, request](const Result<int>& value) {
+      node.reply(request, {{"type", "next_ok"}, {"value", value.get()}});
+    });
+  });
+}
+
 }  // namespace
 
 TEST_CASE("a key-value service keeps what was written") {
@@ -47,7 +60,7 @@ TEST_CASE("a key-value service keeps what was written") {
   c.t.advance(0s);
   CHECK(written->ok());
   CHECK(exchanged->ok());
-  CHECK(refused->error->code == ErrorCode::precondition_failed);
+  CHECK(refused->error().code == ErrorCode::precondition_failed);
   CHECK(value->get() == 2);
 }
 
@@ -60,7 +73,7 @@ TEST_CASE("a key that was never written has no value, or the reader's own") {
   c.kv.cas("k", 0, 1, IfMissing::fail, store_in(refused));
   c.kv.cas("k", 0, 1, IfMissing::create, store_in(created));
   c.t.advance(0s);
-  CHECK(missing->error->code == ErrorCode::key_does_not_exist);
+  CHECK(missing->error().code == ErrorCode::key_does_not_exist);
   CHECK(fallback->get() == 7);
   CHECK(refused->failed_with(ErrorCode::key_does_not_exist));
   CHECK(created->ok());
@@ -72,7 +85,7 @@ TEST_CASE("a value of another type is an error") {
   std::optional<Result<std::int64_t>> value;
   c.kv.read_or<std::int64_t>("k", 7, store_in(value));
   c.t.advance(0s);
-  CHECK(value->error->code == ErrorCode::malformed_request);
+  CHECK(value->error().code == ErrorCode::malformed_request);
 }
 
 TEST_CASE("a value may have any type that fits it") {
@@ -82,7 +95,7 @@ TEST_CASE("a value may have any type that fits it") {
     c.kv.write("k", stored, [](const RpcResult&) {});
     c.kv.read_or("k", fallback, store_in(result));
     c.t.advance(0s);
-    return result->value;
+    return result->ok() ? std::optional(result->get()) : std::nullopt;
   };
   CHECK(read_as(5, 0) == 5);
   CHECK(read_as(UINT64_MAX, std::uint64_t{0}) == UINT64_MAX);
@@ -100,9 +113,103 @@ TEST_CASE("a service that refuses is an error, or is asked again") {
   c.kv.read_or<std::int64_t>("k", 7, store_in(once));
   c.kv.read_or<std::int64_t>("k", 7, store_in(patient), {.attempts = RetryPolicy::unlimited});
   c.t.advance(10s);
-  CHECK(once->error->code == ErrorCode::temporarily_unavailable);
+  CHECK(once->error().code == ErrorCode::temporarily_unavailable);
   CHECK(!patient);
   c.is_refusing = false;
   c.t.advance(2s);
   CHECK(patient->get() == 7);
+}
+
+TEST_CASE("concurrent updates each take effect once, and no client starves") {
+  TestCluster c(3, install_tickets);
+  c.set_latency(10ms);
+  std::map<std::string, std::int64_t> open;  // each node has one client, which never rests
+  std::map<std::string, int> counts;
+  std::set<int> values;
+  for (; c.now() < 10s; c.run_for(1ms)) {
+    for (const std::string& id : c.ids()) {
+      if (open.contains(id)) {
+        const Json reply = c.reply_to(open[id]);
+        if (reply.is_null()) continue;
+        REQUIRE(values.insert(read_field<int>(reply, "value")).second);
+        ++counts[id];
+      }
+      open[id] = c.ask(id, {{"type", "next"}});
+    }
+  }
+  CHECK(*values.rbegin() == std::ssize(values));
+  for (const std::string& id : c.ids()) CHECK(counts[id] > 30);  // without the pause, two get none
+}
+
+TEST_CASE("an update calls back once, and retries only after a conflict") {
+  TestNode t;
+  std::optional<Result<int>> result;
+  std::function<int(int)> change = increment;
+  UpdatePolicy policy;
+  t.node().on("update", [&](const Message&) {
+    lin_kv(t.node()).update<int>("k", 0, change, store_in(result), policy);
+  });
+  t.init("n0", {"n0"});
+
+  Json read_reply = {{"type", "read_ok"}, {"value", 5}};
+  Json cas_reply = error_body(ErrorCode::precondition_failed);  // null if it is lost
+  const auto count_writes = [&] {
+    int writes = 0;
+    t.use("lin-kv", [&](const Message& request) {
+      writes += request.type() == "cas";
+      const Json& reply = request.type() == "cas" ? cas_reply : read_reply;
+      return reply.is_null() ? std::nullopt : std::make_optional(reply);
+    });
+    t.ask({{"type", "update"}});
+    t.advance(10s);
+    REQUIRE(result);
+    return writes;
+  };
+
+  SECTION("it skips a write that changes nothing") {
+    change = [](int value) { return value; };
+    CHECK(count_writes() == 0);
+    CHECK(result->get() == 5);
+  }
+  SECTION("it gives up when its attempts are used up") {
+    policy.attempts = 3;
+    CHECK(count_writes() == 3);
+    CHECK(!result->error().definite());
+  }
+  SECTION("it gives up when the client has left") {
+    t.node().set_reply_limit(5ms);
+    CHECK(count_writes() < policy.attempts);
+    CHECK(!result->error().definite());
+  }
+  SECTION("it does not repeat a write that may have happened") {
+    cas_reply = GENERATE(Json(), error_body(ErrorCode::crash));
+    CHECK(count_writes() == 1);
+    CHECK(!result->error().definite());
+  }
+  SECTION("it reports a failed read") {
+    read_reply = error_body(ErrorCode::temporarily_unavailable);
+    CHECK(count_writes() == 0);
+    CHECK(result->failed_with(ErrorCode::temporarily_unavailable));
+  }
+  SECTION("it reports what the change throws") {
+    change = [](int) -> int { throw RpcError(ErrorCode::abort, "overdrawn"); };
+    CHECK(count_writes() == 0);
+    CHECK(result->failed_with(ErrorCode::abort));
+  }
+}
+
+TEST_CASE("a TestCluster has all three stores, and names an unknown destination") {
+  TestCluster c(1, [](Node& node) {
+    node.on("store", [&node](const Message& request) {
+      Replies<> replies;
+      for (Kv kv : {lin_kv(node), seq_kv(node), lww_kv(node)})
+        kv.write("k", 1, replies.expect("k"));
+      replies.then(
+          [&node, request](const auto& results) { node.reply(request, results.at("k").get()); });
+    });
+    node.on("misspell", [&node](const Message&) { node.send("lin_kv", {{"type", "read"}}); });
+  });
+  CHECK(c.request("n0", {{"type", "store"}}).at("type") == "write_ok");
+  CHECK_THROWS_WITH(c.ask("n0", {{"type", "misspell"}}), ContainsSubstring("destination 'lin_kv'"));
+  CHECK_THROWS_WITH(c.ask("n7", {{"type", "store"}}), "there is no node 'n7'");
 }

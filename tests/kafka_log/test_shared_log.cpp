@@ -513,7 +513,7 @@ TEST_CASE("a malformed message from a peer is refused whole") {
   }
   ListNode t("n1");
   CHECK(t.request(forward_of(batch("s", 1, {deep})), "n2").at("text") ==
-        "field 'batches[0]' is nested too deeply");
+        "field 'batch' is nested too deeply");
   CHECK(error_code(t.request(forward_of(batch("s", 1, {"a"})), "c1")) == ErrorCode::not_supported);
 
   // A batch in this node's name, which it did not send.

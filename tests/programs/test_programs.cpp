@@ -1,6 +1,7 @@
 // What the solutions' main() functions do. The other tests link their handlers.
 
 #include "glomers/lockstep.hpp"
+#include "glomers/node.hpp"
 #include "tests/catch.hpp"
 #include "tests/errors.hpp"
 #include "tests/programs/single_node.hpp"

@@ -65,7 +65,7 @@ void CausalBroadcast::add(const EntryId& id, const Json& value) {
     try {
       options_.deliver({id, value});
     } catch (const RpcError& error) {
-      throw std::runtime_error(error.what());
+      throw error.as_indefinite();
     }
   });
 }

@@ -99,10 +99,11 @@ void SendPolicy::receive_status(Peer& peer, const Status& status) {
 // Sending. ----------------------------------------------------------------------------------------
 
 void SendPolicy::wake_at(Time time) {
-  if (time >= timer_.first) return;
+  if (time >= timer_due_) return;
   node_.cancel(timer_);
-  timer_ = node_.after(std::max(time - node_.now(), Time(0)), [this] {
-    timer_.first = never;
+  timer_due_ = std::max(time, node_.now());
+  timer_ = node_.after_detached(std::max(time - node_.now(), Time(0)), [this] {
+    timer_due_ = never;
     send_due();
   });
 }

@@ -105,7 +105,8 @@ class SendPolicy {
   RttEstimator rtt_;
   Ticks ticks_;
   Time repair_due_ = never;
-  TimerId timer_ = {never, 0};
+  TimerId timer_;
+  Time timer_due_ = never;
 };
 
 }  // namespace glomers::causal_broadcast

@@ -18,6 +18,8 @@ class Appender {
   /// Calls `wake` when a round may be due: batches have arrived, or a leader is found.
   Appender(Node& node, LogStore& store, StateMachine& state, Time linger,
            std::function<void()> wake);
+  Appender(const Appender&) = delete;
+  Appender& operator=(const Appender&) = delete;
 
   /// Whether this node's proposal, or a batch of another node, waits to be appended.
   bool has_batches() const { return !pending_batches().empty(); }

@@ -27,23 +27,23 @@ void to_json(Json& json, const LogSnapshot& snapshot) {
   json = {{"page", snapshot.open_page}, {"sessions", snapshot.sessions}, {"state", snapshot.state}};
 }
 
-void read_value(const Json& json, const std::string& field, CommandBatch& out) {
+void from_json(const Json& json, CommandBatch& out) {
   if (!json.is_array() || json.size() != 3 || !json[0].is_string() || !json[2].is_array())
-    throw_malformed(field, "must be [session, number, [command, ...]]");
-  if (is_deeper_than(max_batch_depth, json)) throw_malformed(field, "is nested too deeply");
+    throw_malformed("batch", "must be [session, number, [command, ...]]");
+  if (is_deeper_than(max_batch_depth, json)) throw_malformed("batch", "is nested too deeply");
   out.session = json[0];
-  out.number = read_uint53(json[1], field);
+  out.number = read_uint53(json[1], "batch[1]");
   json[2].get_to(out.commands);
 }
 
-void read_value(const Json& json, const std::string&, Segment& out) {
+void from_json(const Json& json, Segment& out) {
   out.first_page = read_uint53(read_field(json, "first"), "first");
   out.writer = read_uint53(read_field(json, "writer"), "writer");
   out.pages = read_field<std::vector<Page>>(json, "pages");
   if (out.pages.empty()) throw_malformed("pages", "must not be empty");
 }
 
-void read_value(const Json& json, const std::string&, LogSnapshot& out) {
+void from_json(const Json& json, LogSnapshot& out) {
   out.open_page = read_uint53(read_field(json, "page"), "page");
   out.sessions = read_field<Sessions>(json, "sessions");
   out.state = read_field(json, "state");

@@ -8,7 +8,7 @@
 #include "glomers/body.hpp"
 
 // The values that a SharedLog stores in lin-kv and sends to other nodes. Each has a to_json(), and
-// a read_value() that throws malformed-request as those in body.hpp do.
+// a from_json() that throws malformed-request.
 
 namespace glomers::shared_log {
 
@@ -61,8 +61,8 @@ void to_json(Json& json, const CommandBatch& batch);
 void to_json(Json& json, const Segment& segment);
 void to_json(Json& json, const LogSnapshot& snapshot);
 
-void read_value(const Json& json, const std::string& field, CommandBatch& out);
-void read_value(const Json& json, const std::string& field, Segment& out);
-void read_value(const Json& json, const std::string& field, LogSnapshot& out);
+void from_json(const Json& json, CommandBatch& out);
+void from_json(const Json& json, Segment& out);
+void from_json(const Json& json, LogSnapshot& out);
 
 }  // namespace glomers::shared_log

@@ -72,7 +72,7 @@ void LogStore::read(const std::string& key, std::optional<T> fallback, RetryPoli
       check(result.get());
     } catch (const std::exception& error) {
       node_.log("cannot use key " + key + " of lin-kv: " + error.what());
-      node_.after(1s, [=, this] { read(key, fallback, policy, done); });
+      node_.after_detached(1s, [=, this] { read(key, fallback, policy, done); });
       return;
     }
     done(result.get());

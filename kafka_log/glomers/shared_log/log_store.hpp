@@ -30,6 +30,8 @@ class LogStore {
  public:
   /// `check` throws if a page that was read is unusable.
   LogStore(Node& node, std::function<void(const Page&)> check);
+  LogStore(const LogStore&) = delete;
+  LogStore& operator=(const LogStore&) = delete;
 
   /// The tail as this node last read or wrote it. It includes all appends before tail_seen_at().
   const Segment& tail() const { return tail_; }

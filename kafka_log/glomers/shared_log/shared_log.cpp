@@ -48,7 +48,8 @@ void SharedLog::start_round() {
   if (appender_.is_in_round() || (!has_commands() && readers_.empty())) return;
   node_.cancel(round_timer_);
   if (node_.now() < appender_.next_round_at()) {
-    round_timer_ = node_.after(appender_.next_round_at() - node_.now(), [this] { start_round(); });
+    round_timer_ =
+        node_.after_detached(appender_.next_round_at() - node_.now(), [this] { start_round(); });
     return;
   }
   node_.run_as_handler(nullptr, [this] { run_round(); });  // a round belongs to no request

@@ -108,7 +108,7 @@ Segment StateMachine::applied_since(std::int64_t page) const {
   if (count < 0 || count > std::ssize(recent_)) return open_;
   Segment segment = {page, {}, open_.writer};
   for (auto text = recent_.end() - count; text != recent_.end(); ++text)
-    glomers::read_value(Json::parse(*text), "page", segment.pages.emplace_back());
+    segment.pages.push_back(read_value<Page>(Json::parse(*text), "page"));
   segment.pages.push_back(open_.pages.back());
   return segment;
 }

@@ -30,7 +30,7 @@ void NetworkPort::rpc(Json body, std::function<void(RpcResult)> callback) {
       text = fmt::format("no reply to `{}` within {} ms; expected {}", type, reply_timeout_ / 1ms,
                          dump_json({{"type", type + "_ok"}, {"in_reply_to", msg_id}}));
     last_timeout_ = msg_id;
-    finish(msg_id, {{}, glomers::RpcError(glomers::ErrorCode::timeout, text)});
+    finish(msg_id, glomers::RpcError(glomers::ErrorCode::timeout, text));
   });
   calls_.emplace(msg_id, Call{std::string(type_of(body)), std::move(callback), timeout});
   body["msg_id"] = msg_id;
@@ -45,9 +45,7 @@ void NetworkPort::handle(const Message& message) {
       in_reply_to && is_int64(*in_reply_to) ? in_reply_to->get<std::int64_t>() : 0;
   if (calls_.contains(msg_id)) {
     uncorrelated_reply_.clear();
-    RpcResult result = {reply, std::nullopt};
-    if (type_of(reply) == "error") result.error = glomers::RpcError::from_body(reply);
-    return finish(msg_id, std::move(result));
+    return finish(msg_id, reply);
   }
   const bool is_late = 0 < msg_id && msg_id <= (stray_reply_ ? last_timeout_ : last_msg_id_);
   if (is_late) return;

@@ -48,7 +48,8 @@ class BrokenNode {
     on("list_committed_offsets", &BrokenNode::list_committed_offsets);
     on("txn", &BrokenNode::txn);
     node_.on_init([this] {
-      if (has("refused-init")) throw RpcError(ErrorCode::abort, "this node does not feel like it");
+      if (has("refused-init"))  // overtakes the library's init_ok
+        node_.send("c0", {{"type", "error"}, {"code", ErrorCode::abort}, {"in_reply_to", 1}});
       if (has("chatter")) node_.every(100ms, [this] { node_.send(node_.id(), {{"type", "hm"}}); });
       if (has("probes")) node_.every(1s, [this] { node_.send(node_.ids()[0], {{"type", "hm"}}); });
     });
@@ -112,7 +113,7 @@ class BrokenNode {
     }
     glomers::lin_kv(node_).read_or<std::int64_t>(
         "total", 0, [this, request, delta](const Result<std::int64_t>& total) {
-          glomers::lin_kv(node_).write("total", total.value.value_or(0) + delta,
+          glomers::lin_kv(node_).write("total", (total.ok() ? total.get() : 0) + delta,
                                        [this, request](const RpcResult&) {
                                          node_.reply(request, {{"type", "add_ok"}});
                                        });
@@ -133,7 +134,7 @@ class BrokenNode {
     if (!has("lost-update")) return node_.reply(request, {{"type", "read_ok"}, {"value", total_}});
     glomers::lin_kv(node_).read_or<std::int64_t>(
         "total", 0, [this, request](const Result<std::int64_t>& total) {
-          node_.reply(request, {{"type", "read_ok"}, {"value", total.value.value_or(0)}});
+          node_.reply(request, {{"type", "read_ok"}, {"value", (total.ok() ? total.get() : 0)}});
         });
   }
 

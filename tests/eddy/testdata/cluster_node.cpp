@@ -119,7 +119,7 @@ void install_circling_counter() {
     sum += request.body.at("delta").get<int>();
     for (const std::string& peer : node.peers())
       node.send(peer, {{"type", "add"}, {"delta", request.body["delta"]}});
-    if (!node.is_node(request.src)) reply_ok(request);
+    if (request.src.starts_with('c')) reply_ok(request);
   });
   node.on("read", [](const Message& request) { reply_ok(request, {{"value", sum}}); });
 }

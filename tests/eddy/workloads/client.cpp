@@ -28,12 +28,11 @@ std::string error_name(glomers::ErrorCode code) {
 /// Completes an operation whose request got an error or no reply. The history records the error as
 /// [name, text] or "net-timeout".
 Completion completion_of(const RpcResult& result, OnError on_error, const Json& value) {
-  const glomers::RpcError& error = *result.error;
+  const auto error = result.ok() ? glomers::RpcError::from_body(result.get()) : result.error();
   const bool has_failed = on_error == OnError::always_fail ||
                           (on_error == OnError::fail_if_definite && error.definite());
-  const Json description = error.code == glomers::ErrorCode::timeout && !result.value
-                               ? Json(net_timeout)
-                               : Json::array({error_name(error.code), error.what()});
+  const Json description =
+      !result.ok() ? Json(net_timeout) : Json::array({error_name(error.code), error.what()});
   return {has_failed ? OpType::fail : OpType::info, value, description};
 }
 
@@ -66,8 +65,9 @@ void send_request(ClientPort& port, const Invocation& invocation, ClientRequest 
   auto complete = [type = std::string(type_of(request.body)), schema = request.reply,
                    on_error = request.on_error, value = invocation.value, done = std::move(done),
                    on_reply = std::move(on_reply)](RpcResult result) {
-    if (!result.ok()) return done(completion_of(result, on_error, value));
-    Json& reply = *result.value;
+    if (!result.ok() || type_of(result.get()) == "error")
+      return done(completion_of(result, on_error, value));
+    Json reply = std::move(result).get();
     if (const std::string reason = why_malformed(reply, type, schema); !reason.empty())
       return done({OpType::info, value, Json::array({malformed_reply, reason, short_json(reply)})});
     if (on_reply) return on_reply(reply);
@@ -80,10 +80,10 @@ void send_setup(ClientPort& port, std::span<const ClientRequest> requests,
                 const std::function<void(std::optional<std::string>)>& done) {
   if (requests.empty()) return done(std::nullopt);
   port.rpc(requests[0].body, [=, &port](const RpcResult& result) {
-    if (!result.value) return done(result.error->what());
-    const Json& reply = *result.value;
+    if (!result.ok()) return done(result.error().what());
+    const Json& reply = result.get();
     const std::string_view type = type_of(requests[0].body);
-    if (!result.ok())
+    if (type_of(reply) == "error")
       return done(fmt::format("it replied to `{}` with {}", type, short_json(reply)));
     const auto reason = why_malformed(reply, type, requests[0].reply);
     if (!reason.empty())

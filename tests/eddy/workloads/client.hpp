@@ -38,7 +38,7 @@ class ClientPort {
  public:
   virtual ~ClientPort() = default;
 
-  /// Sends a request, and calls back once: with the reply's body and any error, or with a timeout.
+  /// Sends a request, and calls back once: with the body of any reply, even an error, or a timeout.
   virtual void rpc(Json body, std::function<void(RpcResult)> callback) = 0;
 };
 

@@ -24,7 +24,7 @@ int main() {
     replies.then([&, request](const std::map<std::string, Result<Json>>& results) {
       std::set<int> all = own;
       for (const auto& [peer, result] : results)
-        for (const int element : result.get().at("elements")) all.insert(element);
+        all.merge(read_field<std::set<int>>(result.get(), "elements"));
       node.reply(request, {{"type", "read_ok"}, {"value", all}});
     });
   });

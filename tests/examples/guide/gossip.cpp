@@ -7,10 +7,16 @@
 using namespace glomers;
 
 struct Gossip {
-  static constexpr const char* type = "gossip";
   std::set<int> elements;
-  static constexpr auto fields = std::tuple(field("elements", &Gossip::elements));
 };
+
+void from_json(const Json& body, Gossip& gossip) {
+  gossip.elements = read_field<std::set<int>>(body, "elements");
+}
+
+void to_json(Json& body, const Gossip& gossip) {
+  body = {{"type", "gossip"}, {"elements", gossip.elements}};
+}
 
 int main(int argc, char** argv) {
   int interval_ms = 500;
@@ -28,13 +34,11 @@ int main(int argc, char** argv) {
     node.reply(request, {{"type", "read_ok"}, {"value", elements}});
   });
 
-  node.on_init([&] {
-    node.every(from_ms(interval_ms), [&] {
-      for (const std::string& peer : node.peers()) node.send(peer, to_body(Gossip{elements}));
-    });
+  node.every(from_ms(interval_ms), [&] {
+    for (const std::string& peer : node.peers()) node.send(peer, Gossip{elements});
   });
-  node.on_peer<Gossip>([&](const Message&, const Gossip& gossip) {
-    elements.insert(gossip.elements.begin(), gossip.elements.end());
+  node.on_peer("gossip", [&](const Message& message) {
+    elements.merge(message.body.get<Gossip>().elements);
   });
   return node.run();
 }

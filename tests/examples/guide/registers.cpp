@@ -7,7 +7,7 @@ using namespace glomers;
 /// Reads a value that is at least as new as every write that completed before this call.
 void read_fresh(Node& node, const Json& key, const Kv::ReadCallback<Json>& callback) {
   const auto on_written = [&node, key, callback](const RpcResult& written) {
-    written.get();  // throws if the write failed
+    written.throw_if_failed();
     seq_kv(node).read<Json>(key, callback);
   };
   seq_kv(node).write("sync", std::to_string(node.random().next()), on_written);
@@ -17,13 +17,13 @@ int main() {
   Node node;
   const auto reply_when_done = [&](const Message& request) {
     return [&, request](const RpcResult& result) {
-      if (!result.ok()) throw *result.error;  // no register has changed before this request
+      if (!result.ok()) throw result.error();  // no register has changed before this request
       node.reply(request, {{"type", result.get().at("type")}});
     };
   };
   node.on("read", [&](const Message& request) {
     read_fresh(node, read_field(request.body, "key"), [&, request](const Result<Json>& value) {
-      if (!value.ok()) throw *value.error;
+      if (!value.ok()) throw value.error();
       node.reply(request, {{"type", "read_ok"}, {"value", value.get()}});
     });
   });

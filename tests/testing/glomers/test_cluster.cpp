@@ -123,7 +123,7 @@ void TestCluster::deliver(const Message& message) {
   Machine& machine = machine_of(message.dest);
   if (!machine.node) return;
   if (machine.paused_at) return machine.waiting.push_back(message);
-  machine.node->deliver(message, now_);
+  Host(*machine.node).deliver(message, now_, now_);
   finish_step(machine);
 }
 
@@ -136,10 +136,10 @@ TestCluster::Machine& TestCluster::machine_of(const std::string& id) {
 
 /// Sends the node's output, and schedules its next timer.
 void TestCluster::finish_step(Machine& machine) {
-  for (Message& message : machine.node->take_output()) send(std::move(message));
+  for (Message& message : Host(*machine.node).take_output()) send(std::move(message));
   events_.cancel(machine.alarm);
-  machine.alarm = events_.at(machine.node->next_due().value_or(never), [this, &machine] {
-    machine.node->advance(now_);
+  machine.alarm = events_.at(Host(*machine.node).next_due().value_or(never), [this, &machine] {
+    Host(*machine.node).advance(now_);
     finish_step(machine);
   });
 }
@@ -147,8 +147,7 @@ void TestCluster::finish_step(Machine& machine) {
 void TestCluster::start(const std::string& id, Time clock_error) {
   Machine& machine = machine_of(id);
   const auto log = [this](const std::string& line) { log_ += line + '\n'; };
-  machine.node =
-      std::make_unique<Node>(Node::Options{random_.next(), start_of_2026 + clock_error, log});
+  machine.node = Host::make_node({random_.next(), start_of_2026 + clock_error, log});
   install_(*machine.node);
   ask(id, {{"type", "init"}, {"node_id", id}, {"node_ids", ids_}});
 }
@@ -179,7 +178,7 @@ void TestCluster::resume(const std::string& id) {
   if (!machine.paused_at) return;
   // Like a real process, the node cannot tell when a message arrived during the pause.
   for (const Message& message : std::exchange(machine.waiting, {}))
-    machine.node->deliver(message, now_, *machine.paused_at);
+    Host(*machine.node).deliver(message, now_, *machine.paused_at);
   machine.paused_at.reset();
   finish_step(machine);
 }

@@ -11,9 +11,9 @@ constexpr Time wall_clock_offset = 1704067200s;
 }  // namespace
 
 TestNode::TestNode(const Install& install, std::uint64_t seed)
-    : node_({seed, wall_clock_offset,
-             [this](const std::string& line) { log_lines_.push_back(line); }}) {
-  if (install) install(node_);
+    : node_(Host::make_node({seed, wall_clock_offset,
+                             [this](const std::string& line) { log_lines_.push_back(line); }})) {
+  if (install) install(*node_);
 }
 
 Json TestNode::init(const std::string& id, const std::vector<std::string>& ids) {
@@ -42,7 +42,7 @@ Json TestNode::request(Json body, const std::string& client) {
 }
 
 void TestNode::deliver(const std::string& src, Json body) {
-  node_.deliver({src, id_, std::move(body)}, now_);
+  host_.deliver({src, id_, std::move(body)}, now_, now_);
   collect();
 }
 
@@ -54,13 +54,13 @@ void TestNode::reply(const Message& request, Json body) {
 void TestNode::advance(Time span) {
   collect();
   const Time end = now_ + span;
-  for (auto due = node_.next_due(); due && *due <= end; due = node_.next_due()) {
+  for (auto due = host_.next_due(); due && *due <= end; due = host_.next_due()) {
     now_ = std::max(now_, *due);
-    node_.advance(now_);
+    host_.advance(now_);
     collect();
   }
   now_ = end;
-  node_.advance(now_);
+  host_.advance(now_);
 }
 
 std::vector<Message> TestNode::take_sent_to(const std::string& dest) {
@@ -73,7 +73,7 @@ std::vector<Message> TestNode::take_sent_to(const std::string& dest) {
 }
 
 void TestNode::collect() {
-  for (Message& message : node_.take_output()) {
+  for (Message& message : host_.take_output()) {
     const auto service = services_.find(message.dest);
     if (service == services_.end())
       sent_.push_back(std::move(message));

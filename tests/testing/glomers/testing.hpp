@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "glomers/node.hpp"
+#include "glomers/host.hpp"
 
 namespace glomers {
 
@@ -21,7 +21,7 @@ using Install = std::function<void(Node&)>;
 /// Gives each new node an `Application(node, arguments...)`, which lives as long as the node.
 template <class Application, class... Arguments>
 Install install(Arguments... arguments) {
-  return [=](Node& node) { node.keep(std::make_shared<Application>(node, arguments...)); };
+  return [=](Node& node) { Host(node).keep(std::make_shared<Application>(node, arguments...)); };
 }
 
 /// One node under test. The test acts as its clock, its clients, the other
@@ -70,14 +70,15 @@ class TestNode {
   const std::vector<std::string>& log_lines() const { return log_lines_; }
   Time now() const { return now_; }
 
-  Node& node() { return node_; }
+  Node& node() { return *node_; }
 
  private:
   void collect();
 
   std::string id_;
   std::vector<std::string> log_lines_;
-  Node node_;
+  const std::unique_ptr<Node> node_;
+  Host host_{*node_};
   std::map<std::string, Service> services_;
   Time now_{0};
   std::int64_t last_msg_id_ = 0;

@@ -16,19 +16,19 @@ class LinkedHost : public SteppedHost {
 
  private:
   void start_node(std::uint64_t seed, Time wall_clock_offset) override {
-    node_ = std::make_unique<glomers::Node>(glomers::Node::Options{
-        seed, wall_clock_offset, [this](const std::string& line) { log_.write(line + '\n'); }});
+    node_ = glomers::Host::make_node(
+        {seed, wall_clock_offset, [this](const std::string& line) { log_.write(line + '\n'); }});
     install_(*node_);
   }
 
   void end_node() override { node_.reset(); }
 
   Step handle_message(const Message& message, Time now, Time received) override {
-    return run_step([&] { node_->deliver(message, now, received); });
+    return run_step([&] { host().deliver(message, now, received); });
   }
 
   Step run_due_timers(Time now) override {
-    return run_step([&] { node_->advance(now); });
+    return run_step([&] { host().advance(now); });
   }
 
   Step run_step(const std::function<void()>& step) {
@@ -38,8 +38,10 @@ class LinkedHost : public SteppedHost {
       node_->log(error.what());
       fail_invariant(error.invariant);
     }
-    return {node_->take_output(), node_->next_due()};
+    return {host().take_output(), host().next_due()};
   }
+
+  glomers::Host host() { return glomers::Host(*node_); }
 
   glomers::Install install_;
   std::unique_ptr<glomers::Node> node_;

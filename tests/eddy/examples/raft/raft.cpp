@@ -263,7 +263,7 @@ void Raft::restore(const Json& record) {
   voted_for_.reset();
   if (!record.at("vote").is_null()) voted_for_ = record.at("vote").get<ServerId>();
   log_.resize(record.at("after").get<std::size_t>() + 1);
-  for (const Json& each : record.at("entries")) read_value(each, "entries", log_.emplace_back());
+  for (const Json& each : record.at("entries")) log_.push_back(each.get<Entry>());
   unchanged_to_ = last_index();
 }
 

@@ -31,10 +31,8 @@ inline void to_json(Json& json, const Entry& entry) {
   json = {entry.term, entry.command};
 }
 
-inline void read_value(const Json& json, const std::string& where, Entry& out) {
-  if (!json.is_array() || json.size() != 2) throw_type_error(where, "[term, command]", json);
-  glomers::read_value(json[0], where + "[0]", out.term);
-  out.command = json[1];
+inline void from_json(const Json& json, Entry& entry) {
+  std::tie(entry.term, entry.command) = read_value<std::pair<Term, Json>>(json, "entry");
 }
 
 // The two remote procedure calls of figure 2, each as a request and a reply. A reply says
@@ -45,18 +43,15 @@ struct RequestVote {
   Term term = 0;
   Index last_log_index = 0;
   Term last_log_term = 0;
-  static constexpr auto fields = std::tuple(field("term", &RequestVote::term),
-                                            field("last_log_index", &RequestVote::last_log_index),
-                                            field("last_log_term", &RequestVote::last_log_term));
 };
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RequestVote, term, last_log_index, last_log_term)
 
 struct Vote {
   static constexpr const char* type = "vote";
   Term term = 0;
   bool granted = false;
-  static constexpr auto fields =
-      std::tuple(field("term", &Vote::term), field("granted", &Vote::granted));
 };
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Vote, term, granted)
 
 /// Without entries it is a heartbeat.
 struct AppendEntries {
@@ -67,12 +62,9 @@ struct AppendEntries {
   std::vector<Entry> entries;
   Index leader_commit = 0;
   Round round = 0;
-  static constexpr auto fields = std::tuple(
-      field("term", &AppendEntries::term), field("prev_log_index", &AppendEntries::prev_log_index),
-      field("prev_log_term", &AppendEntries::prev_log_term),
-      field("entries", &AppendEntries::entries),
-      field("leader_commit", &AppendEntries::leader_commit), field("round", &AppendEntries::round));
 };
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppendEntries, term, prev_log_index, prev_log_term, entries,
+                                   leader_commit, round)
 
 struct Appended {
   static constexpr const char* type = "appended";
@@ -80,10 +72,8 @@ struct Appended {
   bool success = false;
   Index index = 0;  ///< the last entry that matches; after a rejection, the one to retry from
   Round round = 0;
-  static constexpr auto fields =
-      std::tuple(field("term", &Appended::term), field("success", &Appended::success),
-                 field("index", &Appended::index), field("round", &Appended::round));
 };
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Appended, term, success, index, round)
 
 using RaftMessage = std::variant<RequestVote, Vote, AppendEntries, Appended>;
 

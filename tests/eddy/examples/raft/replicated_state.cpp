@@ -12,6 +12,13 @@ Json order_ok(const Json& reply) {
   return {{"type", "order_ok"}, {"reply", reply}};
 }
 
+template <class Body>
+Json to_typed_json(const Body& body) {
+  Json json = body;
+  json["type"] = Body::type;
+  return json;
+}
+
 }  // namespace
 
 ReplicatedState::ReplicatedState(Node& node, Time timeout, Execute execute)
@@ -19,16 +26,21 @@ ReplicatedState::ReplicatedState(Node& node, Time timeout, Execute execute)
   node_.set_reply_limit(timeout);
   node_.on_init([this] { storage_.open([this](const auto& records) { start(records); }); });
   node_.on("order", [this](const Message& order) { propose(order); });
-  const auto receive = [this](const Message& message, const auto& body) {
+  pass_to_raft<RequestVote>();
+  pass_to_raft<Vote>();
+  pass_to_raft<AppendEntries>();
+  pass_to_raft<Appended>();
+}
+
+template <class Body>
+void ReplicatedState::pass_to_raft() {
+  node_.on_peer(Body::type, [this](const Message& message) {
+    const auto body = read_value<Body>(message.body, "body");
     const auto from = std::find(node_.ids().begin(), node_.ids().end(), message.src);
     if (!raft_) return;
     raft_->receive(static_cast<ServerId>(from - node_.ids().begin()), body, node_.now());
     act();
-  };
-  node_.on_peer<RequestVote>(receive);
-  node_.on_peer<Vote>(receive);
-  node_.on_peer<AppendEntries>(receive);
-  node_.on_peer<Appended>(receive);
+  });
 }
 
 void ReplicatedState::start(const std::vector<Json>& records) {
@@ -58,11 +70,11 @@ void ReplicatedState::ask_leader(const Message& request, Time deadline) {
       {"type", "order"}, {"id", {request.src, request.msg_id()}}, {"request", request.body}};
   const auto on_reply = [=, this](const RpcResult& result) {
     if (result.ok())
-      node_.reply(request, result.value->at("reply"));
+      node_.reply(request, result.get().at("reply"));
     else if (node_.now() + leader_timeout < deadline)
       ask_leader(request, deadline);
     else
-      node_.reply(request, result.error->to_body());
+      node_.reply(request, result.error().to_body());
   };
   node_.rpc(node_.ids()[raft_->leader().value_or(node_.index())], order, on_reply,
             {.timeout = leader_timeout});
@@ -113,7 +125,7 @@ void ReplicatedState::act() {
   const auto carry_out = [this, output] {
     for (const auto& [to, message] : output->messages) {
       const std::string& peer = node_.ids()[to];
-      std::visit([&](const auto& body) { node_.send(peer, to_body(body)); }, message);
+      std::visit([&](const auto& body) { node_.send(peer, to_typed_json(body)); }, message);
     }
     for (const Json& command : output->committed) apply(command);
     for (const Json& id : output->reads) serve_read(id);
@@ -122,7 +134,7 @@ void ReplicatedState::act() {
   if (raft_->role() != Raft::Role::leader) orders_.clear();
   storage_.append(output->record, carry_out);
   node_.cancel(timer_);
-  timer_ = node_.after(std::max(raft_->next_due() - node_.now(), Time(0)), [this] {
+  timer_ = node_.after_detached(std::max(raft_->next_due() - node_.now(), Time(0)), [this] {
     raft_->advance(node_.now());
     act();
   });

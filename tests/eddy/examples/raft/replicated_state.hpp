@@ -31,6 +31,8 @@ class ReplicatedState {
   void on_read(const std::string& type);
 
  private:
+  template <class Body>
+  void pass_to_raft();
   void start(const std::vector<Json>& records);
   void ask_leader(const Message& request, Time deadline);
   void propose(const Message& order);

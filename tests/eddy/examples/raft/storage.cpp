@@ -23,21 +23,20 @@ void Storage::open(std::function<void(const std::vector<Json>&)> opened) {
 /// Each round reads more keys, so a short list takes few messages and a long one few round trips.
 void Storage::read_batches() {
   const std::size_t count = std::min(4 * batch_count_ + 4, max_parallel_reads);
-  const auto batches = std::make_shared<std::vector<Result<Json>>>(count);
-  const auto pending = std::make_shared<std::size_t>(count);
+  const auto batches = std::make_shared<std::map<std::size_t, Result<Json>>>();
   for (std::size_t i = 0; i < count; ++i) {
     const auto on_read = [=, this](const Result<Json>& batch) {
-      (*batches)[i] = batch;
-      if (--*pending == 0) add_batches(*batches);
+      batches->emplace(i, batch);
+      if (batches->size() == count) add_batches(*batches);
     };
     kv_.read<Json>(key(batch_count_ + i), on_read, until_reply);
   }
 }
 
-void Storage::add_batches(const std::vector<Result<Json>>& batches) {
-  for (const Result<Json>& batch : batches) {
+void Storage::add_batches(const std::map<std::size_t, Result<Json>>& batches) {
+  for (const auto& [index, batch] : batches) {
     if (!batch.ok()) return fence();
-    recovered_.insert(recovered_.end(), batch.value->begin(), batch.value->end());
+    recovered_.insert(recovered_.end(), batch.get().begin(), batch.get().end());
     ++batch_count_;
   }
   read_batches();

@@ -18,6 +18,8 @@ class Storage {
   using Done = std::function<void()>;
 
   explicit Storage(Node& node) : node_(node), kv_(lin_kv(node)) {}
+  Storage(const Storage&) = delete;
+  Storage& operator=(const Storage&) = delete;
 
   /// Calls back once, with the records that the server stored before it restarted.
   void open(std::function<void(const std::vector<Json>&)> opened);
@@ -28,7 +30,7 @@ class Storage {
 
  private:
   void read_batches();
-  void add_batches(const std::vector<Result<Json>>& batches);
+  void add_batches(const std::map<std::size_t, Result<Json>>& batches);
   void fence();
   void write_batch();
   void create_next_key(const Json& batch, Node::RpcCallback callback);

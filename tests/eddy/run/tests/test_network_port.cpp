@@ -56,7 +56,7 @@ TEST_CASE("a client gives up after five seconds") {
   CHECK(client.results.empty());
   client.run_for(2ms);
   REQUIRE(client.results.size() == 1);
-  CHECK(client.results[0].error->code == glomers::ErrorCode::timeout);
+  CHECK(client.results[0].error().code == glomers::ErrorCode::timeout);
 }
 
 TEST_CASE("a timeout names the request, or what is wrong with the reply") {
@@ -64,7 +64,7 @@ TEST_CASE("a timeout names the request, or what is wrong with the reply") {
     WaitingClient client;
     if (!reply.is_null()) client.reply(reply);
     client.run_for(5s);
-    return std::string(client.results.at(0).error->what());
+    return std::string(client.results.at(0).error().what());
   };
   CHECK(error_after(nullptr) ==
         R"(no reply to `echo` within 5000 ms; expected {"in_reply_to":1,"type":"echo_ok"})");
@@ -96,7 +96,7 @@ TEST_CASE("an error with a malformed code is indefinite") {
   WaitingClient client;
   client.reply({{"type", "error"}, {"in_reply_to", 1}, {"code", "busy"}});
   REQUIRE(client.results.size() == 1);
-  CHECK_FALSE(client.results[0].error->definite());
+  CHECK_FALSE(glomers::RpcError::from_body(client.results[0].get()).definite());
 }
 
 TEST_CASE("a node's error with the code of a timeout is not a missing reply") {

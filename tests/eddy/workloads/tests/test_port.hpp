@@ -13,9 +13,11 @@ namespace eddy {
 /// A connection whose replies are set beforehand, in order.
 class FakePort final : public ClientPort {
  public:
-  void reply(Json body) { replies_.push_back({std::move(body), {}}); }
+  void reply(Json body) { replies_.emplace_back(std::move(body)); }
   void fail(glomers::ErrorCode code, const std::string& text) {
-    replies_.push_back({{}, glomers::RpcError(code, text)});
+    const glomers::RpcError error(code, text);
+    replies_.push_back(code == glomers::ErrorCode::timeout ? RpcResult(error)
+                                                           : RpcResult(error.to_body()));
   }
 
   void rpc(Json body, std::function<void(RpcResult)> callback) override {

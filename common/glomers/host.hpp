@@ -1,0 +1,45 @@
+#pragma once
+
+#include "glomers/node.hpp"
+
+namespace glomers {
+
+/// The side of a Node that applications never see. A *host* passes in messages and the time, and
+/// takes out the messages to send. The main loop, the unit tests and simulators are hosts.
+///
+/// This object only refers to the node. deliver() and advance() throw InvariantError if the node
+/// breaks an invariant, or if the time goes back.
+class Host {
+ public:
+  using Options = Node::Options;
+
+  /// Creates a node that does not depend on this process's input, clock or randomness.
+  static std::unique_ptr<Node> make_node(Options options);
+
+  explicit Host(Node& node) : node_(node) {}
+
+  /// Keeps an object alive as long as the node, for hosts that have no main() to own it.
+  void keep(std::shared_ptr<void> object) { node_.kept_.push_back(std::move(object)); }
+
+  /// Handles a message. `received` is when it arrived, which is before `now` if the process was
+  /// stopped.
+  void deliver(Message message, Time now, Time received);
+  /// The same for a line of input. Logs and ignores one that is not a message.
+  void deliver_line(std::string_view line, Time now, Time received);
+  /// Logs the requests that will now never get a reply.
+  void end_input() const;
+
+  /// Runs the timers that are due. Must be called when next_due() is reached.
+  void advance(Time now);
+  std::optional<Time> next_due() const;
+
+  /// Returns the messages to send since the last call, in order.
+  std::vector<Message> take_output();
+
+ private:
+  void set_time(Time now);
+
+  Node& node_;
+};
+
+}  // namespace glomers
