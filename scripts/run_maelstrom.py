@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Builds the nodes, and runs the challenges under Maelstrom. This is `run_all.sh --maelstrom`.
+"""Builds the nodes, and runs the challenges under Maelstrom. run_all.sh calls this.
 
 Exits with status 0 if every part passes, 1 if one does not, 254 for invalid arguments, and 255 if
 the tests cannot start.
