@@ -5,15 +5,16 @@ on:
 permissions:
   contents: write
 jobs:
-  # eddy as one program for each system, attached to the release.
-  eddy:
+  # The nodes and eddy for each system, attached to the release.
+  package:
     runs-on: ${{ matrix.os }}
     strategy:
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-latest]
     steps:
       - uses: actions/checkout@v4
+      - run: scripts/package.sh
       - run: tests/eddy/scripts/package.sh
-      - run: gh release upload "$GITHUB_REF_NAME" build-*/eddy-*.tar.gz
+      - run: gh release upload "$GITHUB_REF_NAME" build-package/glomers-*.tar.gz build-*/eddy-*.tar.gz
         env:
           GH_TOKEN: ${{ github.token }}
