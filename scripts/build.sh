@@ -5,7 +5,7 @@
 # Set CMAKE_BUILD_PARALLEL_LEVEL to choose the number of jobs; by default they fit the memory.
 source "$(dirname "$0")/common.sh"
 cd "$root"
-(($# > 0)) && [[ $1 != -* ]] || usage
+[[ $# -gt 0 && $1 != -* ]] || usage
 
 preset=${PRESET:-release}
 directory=$(build_directory "$preset")

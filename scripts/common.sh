@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by the other scripts. Handles --help, which prints the comment at the top of the script,
 # and sets $root to the root of the repository.
 set -euo pipefail

@@ -17,7 +17,7 @@ if [[ ! -e $machine/kernel ]]; then
   mmdebstrap --quiet --mode=chrootless --variant=extract --architectures=arm64 \
     --include=busybox-static,libfmt-dev,linux-image-cloud-arm64,python3,zlib1g-dev bookworm "$image"
   mv "$image"/lib/modules/*/kernel/fs/overlayfs/overlay.ko "$image"
-  rm -rf "$image"/{lib/modules,usr/share}
+  rm -rf "${image:?}"/{lib/modules,usr/share}
   # eddy is built with these libraries, but not with this libc.
   find "$image/usr/include" -mindepth 1 -maxdepth 1 ! -name 'z*' ! -name fmt -exec rm -r {} +
   mv "$image"/boot/vmlinuz-* "$machine/kernel"

@@ -3,7 +3,6 @@
 the bug is, and not only what followed from it."""
 import sys
 import threading
-import time
 import traceback
 from wire import messages, reply, send
 

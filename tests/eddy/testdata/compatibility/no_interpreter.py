@@ -1,3 +1,3 @@
 #!/nowhere/python3
 """Its interpreter is not there."""
-import echo
+import echo  # noqa: F401

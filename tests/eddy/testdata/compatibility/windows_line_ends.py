@@ -1,3 +1,3 @@
 #!/usr/bin/env python3
 """Its first line ends as under Windows."""
-import echo
+import echo  # noqa: F401

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """A lin-kv node that passes all requests to the lin-kv service.
 It exits if one arrives after 9 s without any, as in the recovery of a test."""
-import json, sys, time
+import json
+import sys
+import time
 
 clients, last = {}, time.monotonic()
 for line in sys.stdin:

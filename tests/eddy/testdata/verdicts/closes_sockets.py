@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """An echo node. For each request it closes eight sockets, while another process waits for their
 other ends and logs how many it sees at once. The seed must decide that."""
-import os, select, socket, sys, time, wire
+import os, select, socket, time, wire
 def echo(b):
     pairs = [[end.detach() for end in socket.socketpair()] for _ in range(8)]
     if (child := os.fork()) == 0:
