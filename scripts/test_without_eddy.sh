@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # test_without_eddy.sh: builds and tests a copy of the project from which tests/eddy is deleted.
+# The copy is configured without a preset, so each source must compile on its own.
 source "$(dirname "$0")/common.sh"
 [[ $# == 0 ]] || usage
 
@@ -11,13 +12,8 @@ copy_sources "$copy"
 cd "$copy"
 rm -rf tests/eddy
 
-scripts/setup.sh
-cmake -B build
-scripts/jobs.sh cmake --build build
-ctest --test-dir build -j 4 --output-on-failure --no-tests=error
-
-scripts/test.sh -R '^start_' # the other tests have just run
 scripts/new_node.sh my_node
-scripts/build.sh my_node my_node_test
-build/my_node/my_node_test
-(! scripts/run_all.sh 2>&1) | grep -e --maelstrom
+cmake -B build
+scripts/test.sh
+ctest --test-dir build -R '^my_node\.' --no-tests=error
+(! scripts/run_all.sh --eddy 2>&1) | grep -e --maelstrom

@@ -15,7 +15,8 @@ add_dependencies(full_tests unit_tests)
 add_dependencies(slow_tests full_tests)
 
 # A fixture would build the unit tests too late, because ctest gets their names from the programs.
-configure_file(CTestCustom.cmake.in ${PROJECT_BINARY_DIR}/CTestCustom.cmake @ONLY)
+configure_file(${CMAKE_CURRENT_LIST_DIR}/CTestCustom.cmake.in
+  ${PROJECT_BINARY_DIR}/CTestCustom.cmake @ONLY)
 
 set(build ${PROJECT_SOURCE_DIR}/scripts/jobs.sh ${CMAKE_COMMAND} --build ${PROJECT_BINARY_DIR})
 add_test(NAME build_full CONFIGURATIONS full slow COMMAND ${build} --target all full_tests)

@@ -44,7 +44,7 @@ jobs:
       - run: scripts/test.sh
       - run: scripts/run_all.sh --lockstep
   # Each source file must compile on its own, and without warnings.
-  separate:
+  dev:
     runs-on: ubuntu-latest
     container: debian:13
     timeout-minutes: 90
@@ -54,10 +54,11 @@ jobs:
         compiler: [g++, clang++]
     env:
       CXX: ${{ matrix.compiler }}
+      CXXFLAGS: -Werror -O1
     steps:
       - uses: actions/checkout@v4
       - run: scripts/setup.sh g++ clang
-      - run: scripts/test.sh separate -C slow
+      - run: scripts/test.sh dev -C slow
   # More random input than .ci/run has time for.
   fuzz:
     runs-on: ubuntu-latest

@@ -90,7 +90,7 @@ def bench_build(tree, directory):
 
     build("the library and the six nodes", "glomers_testing", "challenges")
     build("eddy", "eddy")
-    build("tests and other nodes", "all")
+    build("tests and other nodes", "all", "full_tests")
     build("a node, after a change of broadcast.hpp", "broadcast", touch="broadcast/broadcast.hpp")
     build("nodes and eddy, after a change of node.hpp", "challenges", "eddy", touch="common/glomers/node.hpp")
 

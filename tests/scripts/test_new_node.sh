@@ -24,20 +24,26 @@ cmp CMakeLists.txt CMakeLists.before
 
 scripts/new_node.sh two_words
 cmake -B build
-cmake --build build --target help | grep -w two_words_test
+cmake --build build --target help | grep -w two_words_tests
 
 # To save time, the node becomes a project of its own that uses the installed library.
 cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.24)
+cmake_minimum_required(VERSION 3.25)
 project(new_node LANGUAGES CXX)
 find_package(glomers 0.1 REQUIRED)
 find_package(Catch2 REQUIRED)
 enable_testing()
 include_directories(${PROJECT_SOURCE_DIR})
+set(GLOMERS_TESTS ON)
+include(tests/testing.cmake)
 add_subdirectory(two_words)
 END
-cmake -B build-alone -DCMAKE_PREFIX_PATH="$installed" -DCMAKE_CXX_FLAGS=-O0 -DCMAKE_UNITY_BUILD=ON
-scripts/jobs.sh cmake --build build-alone
-ctest --test-dir build-alone -R two_words_test --no-tests=error --output-on-failure
+cmake -B build-alone -DCMAKE_PREFIX_PATH="$installed" -DCMAKE_CXX_FLAGS=-O0
+scripts/jobs.sh cmake --build build-alone --target two_words
+ctest --test-dir build-alone -R '^two_words\.' --output-on-failure | grep '0 tests failed out of 2'
 [[ ! -e $installed/bin/eddy ]] ||
   "$installed/bin/eddy" test -w echo --lockstep --bin build-alone/two_words/two_words --node-count 2 --time-limit 5
+
+# ctest notices a change to the node.
+sed -i.before s/echo_ok/echo_not_ok/ two_words/two_words.hpp
+(! ctest --test-dir build-alone) | grep '1 tests failed out of 2'
