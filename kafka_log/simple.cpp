@@ -1,32 +1,14 @@
 // A simple solution: lin-kv stores everything, and the nodes never talk to each other. Each log is
-// one value, an array whose indices are the offsets. A node appends by reading the array and
-// replacing it with compare-and-set, so two messages cannot get the same offset.
+// one value, an array whose indices are the offsets. A node appends with Kv::update(), which reads
+// the array and replaces it with compare-and-set, so two messages cannot get the same offset.
+
+#include <algorithm>
 
 #include "glomers/services.hpp"
 
 using namespace glomers;
 
 using Offsets = std::map<std::string, std::size_t>;  ///< by key
-
-/// Reads a value (null at first), lets `change` modify it, writes it back, and replies with what
-/// `change` returned. Starts again if another write came in between, until the client has left.
-void update(Node& node, const Message& request, const std::string& key,
-            const std::function<Json(Json&)>& change) {
-  if (node.has_expired(request)) return;
-  lin_kv(node).read_or<Json>(key, nullptr, [=, &node](const Result<Json>& current) {
-    Json next = current.get();
-    const Json reply = change(next);
-    if (next == current.get()) return node.reply(request, reply);
-    const auto on_cas = [=, &node](const RpcResult& result) {
-      if (result.failed_with(ErrorCode::precondition_failed))
-        return update(node, request, key, change);
-      result
-          .throw_if_failed();  // after a timeout, the write may have happened, so do not repeat it
-      node.reply(request, reply);
-    };
-    lin_kv(node).cas(key, current.get(), next, IfMissing::create, on_cas);
-  });
-}
 
 int main(int argc, char** argv) {
   parse_options(argc, argv, "Keeps each log in lin-kv.");
@@ -35,9 +17,12 @@ int main(int argc, char** argv) {
   node.on("send", [&](const Message& request) {
     const auto key = read_field<std::string>(request.body, "key");
     const Json msg = read_field(request.body, "msg");
-    update(node, request, "log/" + key, [msg](Json& log) {
+    const auto append = [msg](Json log) {
       log.push_back(msg);
-      return Json{{"type", "send_ok"}, {"offset", log.size() - 1}};
+      return log;
+    };
+    lin_kv(node).update<Json>("log/" + key, nullptr, append, [&, request](const Result<Json>& log) {
+      node.reply(request, {{"type", "send_ok"}, {"offset", log.get().size() - 1}});
     });
   });
   node.on("poll", [&](const Message& request) {
@@ -55,10 +40,13 @@ int main(int argc, char** argv) {
   });
   node.on("commit_offsets", [&](const Message& request) {
     const auto offsets = read_field<Offsets>(request.body, "offsets");
-    update(node, request, "committed", [offsets](Json& committed) {
-      for (const auto& [key, offset] : offsets)
-        if (!committed.contains(key) || committed[key] < offset) committed[key] = offset;
-      return Json{{"type", "commit_offsets_ok"}};
+    const auto advance = [offsets](Offsets committed) {
+      for (const auto& [key, offset] : offsets) committed[key] = std::max(committed[key], offset);
+      return committed;
+    };
+    lin_kv(node).update<Offsets>("committed", {}, advance, [&, request](const auto& result) {
+      result.throw_if_failed();
+      node.reply(request, {{"type", "commit_offsets_ok"}});
     });
   });
   node.on("list_committed_offsets", [&](const Message& request) {

@@ -20,22 +20,17 @@ Json run(Json txn, Json& registers) {
   return txn;
 }
 
-void attempt(Node& node, const Message& request) {
-  if (node.has_expired(request)) return;
-  const auto on_read = [=, &node](const Result<Json>& current) {
-    Json next = current.get();
-    const Json reply = {{"type", "txn_ok"}, {"txn", run(request.body.at("txn"), next)}};
-    if (next == current.get()) return node.reply(request, reply);
-    const auto on_written = [=, &node](const RpcResult& result) {
-      if (result.failed_with(ErrorCode::precondition_failed)) return attempt(node, request);
-      result
-          .throw_if_failed();  // after a timeout, the write may have happened, so do not repeat it
-      node.reply(request, reply);
-    };
-    lin_kv(node).cas("registers", current.get(), next, IfMissing::create, on_written,
-                     {.timeout = 3s});
+void submit(Node& node, const Message& request) {
+  const auto result = std::make_shared<Json>();  // of the last attempt
+  const auto change = [result, txn = read_field(request.body, "txn")](Json registers) {
+    *result = run(txn, registers);
+    return registers;
   };
-  lin_kv(node).read_or<Json>("registers", Json::object(), on_read, {.timeout = 3s});
+  const auto reply = [=, &node](const Result<Json>& registers) {
+    registers.throw_if_failed();
+    node.reply(request, {{"type", "txn_ok"}, {"txn", *result}});
+  };
+  lin_kv(node).update<Json>("registers", Json::object(), change, reply, {.timeout = 3s});
 }
 
 }  // namespace
@@ -43,6 +38,6 @@ void attempt(Node& node, const Message& request) {
 int main(int argc, char** argv) {
   parse_options(argc, argv, "Runs transactions with compare-and-set of one value in lin-kv.");
   Node node;
-  node.on("txn", [&node](const Message& request) { attempt(node, request); });
+  node.on("txn", [&node](const Message& request) { submit(node, request); });
   return node.run();
 }

@@ -143,8 +143,8 @@ TEST_CASE("the simple log retries a send only while its client waits") {
   Json next = node.deliver("c1", {{"type", "send"}, {"key", "k"}, {"msg", 1}});
   while (!next.is_null() && node.now < 10s) {
     const Json cas = node.answer(next, {{"type", "read_ok"}, {"value", {0}}});
-    node.advance(100ms);
-    next = node.answer(cas, error_body(ErrorCode::precondition_failed));
+    node.answer(cas, error_body(ErrorCode::precondition_failed));
+    next = node.advance(100ms);
   }
   CHECK(node.now == default_reply_limit);
 }
