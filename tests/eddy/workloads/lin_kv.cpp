@@ -29,6 +29,14 @@ void lin_kv_client(const Invocation& invocation, ClientPort& port, OnDone done) 
   send_request(port, invocation, {.body = std::move(body)}, done);
 }
 
+/// Returns one of Maelstrom's writes or compare-and-sets, which use only five values.
+Invocation random_change(std::int64_t key, Random& random) {
+  constexpr std::uint64_t values = 5;
+  const std::uint64_t value = random.below(values);
+  if (random.below(3) == 0) return kv_operation("write", key, value);
+  return kv_operation("cas", key, Json::array({value, random.below(values)}));
+}
+
 /// Workers form groups of twice the number of nodes, and each group works on one key. As in
 /// Maelstrom, the first node_count workers only read; the others write and cas.
 class LinKvGenerator {
@@ -44,12 +52,8 @@ class LinKvGenerator {
   }
 
   Invocation next(int worker, Random& random) {
-    constexpr std::uint64_t values = 5;
     const std::int64_t key = group_of(worker).key;
-    if (worker < node_count_) return kv_operation("read", key);
-    const std::uint64_t value = random.below(values);
-    if (random.below(3) == 0) return kv_operation("write", key, value);
-    return kv_operation("cas", key, Json::array({value, random.below(values)}));
+    return worker < node_count_ ? kv_operation("read", key) : random_change(key, random);
   }
 
   /// After an operation with an unknown outcome, its worker continues as another process. The more
@@ -83,6 +87,9 @@ class LinKvGenerator {
 /// a few writes with unknown outcomes explain any read, and a blind write repairs a replica that
 /// has diverged. Here each value is written once, and nearly every change is a cas from the last
 /// value seen. A replica that misses one link of this chain stays wrong until a client reads it.
+///
+/// A chain has no cas that must fail and no value that recurs, so every fourth operation is one of
+/// Maelstrom's, on a separate key. That key is replaced often, so that it is often missing.
 class StrictKvGenerator {
  public:
   explicit StrictKvGenerator(const WorkloadOptions& options) {
@@ -93,8 +100,14 @@ class StrictKvGenerator {
   Invocation next(int /*worker*/, Random& random) {
     std::int64_t& active = active_[random.below(active_.size())];
     const auto any_key = random.below(static_cast<std::uint64_t>(next_key_));
-    const auto kind = random.below(8);
+    const std::uint64_t draw = random.next();
+    const auto kind = draw % 8;
     const std::int64_t value = next_value_++;
+    if (value % 64 == 3) plain_key_ = next_key_++;
+    if (value % 4 == 3) {
+      Random own(draw);
+      return kind < 4 ? kv_operation("read", plain_key_) : random_change(plain_key_, own);
+    }
     if (kind == 0) return kv_operation("read", any_key);
     if (kind < 4) return kv_operation("read", active);
 
@@ -128,7 +141,8 @@ class StrictKvGenerator {
     bool can_change() const { return uncertain_cas < 100 && (!value.is_null() || can_write()); }
   };
 
-  std::vector<std::int64_t> active_;  ///< the keys that are being changed
+  std::vector<std::int64_t> active_;  ///< the keys that have chains
+  std::int64_t plain_key_ = 0;        ///< the key of Maelstrom's operations
   std::int64_t next_key_ = 0;
   std::int64_t next_value_ = 0;
   std::map<Json, Key> keys_;

@@ -13,12 +13,12 @@
 namespace eddy {
 namespace {
 
-/// Workload::read_back for workloads that store nothing: after faults, it shows whether each node
-/// serves requests again.
+/// Workload::read_back for workloads that store nothing: after faults or timeouts, it shows whether
+/// each node serves requests again.
 auto probe_after_faults(Invocation probe) {
   return [probe](const History& history) {
-    const auto is_fault = [](const Op& op) { return op.process == nemesis_process; };
-    return std::ranges::any_of(history, is_fault) ? probe_with({probe}) : nullptr;
+    const auto is_info = [](const Op& op) { return op.type == OpType::info; };
+    return std::ranges::any_of(history, is_info) ? probe_with({probe}) : nullptr;
   };
 }
 
@@ -160,7 +160,7 @@ Invocation next_g_counter(int /*worker*/, Random& random) {
 /// With small deltas, a few adds with unknown outcomes explain any sum nearby, so a lost or
 /// repeated add goes unnoticed. Large ones give each subset of the adds its own sum. Each uncertain
 /// add then doubles the sums that the checker tracks, so small deltas return when there are too
-/// many.
+/// many. Large deltas never recur, so half of the adds keep Maelstrom's.
 void use_large_deltas(Workload& workload) {
   constexpr int max_uncertain = 10;
   const auto uncertain = std::make_shared<int>(0);  // adds in flight or with unknown outcomes
@@ -170,7 +170,7 @@ void use_large_deltas(Workload& workload) {
   workload.next = [uncertain, next = workload.next](int worker, Random& random) {
     Invocation invocation = next(worker, random);
     const auto factor = static_cast<std::int64_t>(1 + random.below(25'000));
-    if (invocation.f == "add" && *uncertain < max_uncertain)
+    if (invocation.f == "add" && factor % 2 == 1 && *uncertain < max_uncertain)
       invocation.value = invocation.value.get<std::int64_t>() * factor;
     return invocation;
   };

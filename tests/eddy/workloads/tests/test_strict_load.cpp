@@ -46,10 +46,11 @@ TEST_CASE("strict lin-kv writes unique values, mostly in chains of cas") {
   StrictLoad load("lin-kv");
   std::set<Json> values;
   std::map<std::string, int> counts;
-  for (int i = 0; i < 400; ++i) {
+  for (int i = 0; i < 540; ++i) {
     const std::map<Json, Json> before = load.registers;
     const Invocation invocation = load.run(OpType::ok);
     const Json& value = invocation.value;
+    if (i % 4 == 3) continue;  // one of Maelstrom's
     ++counts[invocation.f];
     if (invocation.f == "cas") REQUIRE(value[1][0] == before.at(value[0]));
     if (invocation.f != "read") REQUIRE(values.insert(load.registers[value[0]]).second);
@@ -63,7 +64,7 @@ TEST_CASE("strict lin-kv limits the uncertain writes of a key, and reads all key
   StrictLoad load("lin-kv");
   std::map<Json, int> writes;
   for (int i = 0; i < 100; ++i)
-    if (const Invocation each = load.run(OpType::info); each.f == "write")
+    if (const Invocation each = load.run(OpType::info); each.f == "write" && i % 4 != 3)
       REQUIRE(++writes[each.value[0]] <= 4);
   std::set<std::string> kinds;
   History history;
@@ -82,7 +83,7 @@ TEST_CASE("strict counters add large deltas until too many adds are uncertain") 
     const auto count_large = [&](OpType outcome) {
       StrictLoad load(name);
       int large = 0;
-      for (int i = 0; i < 300; ++i)
+      for (int i = 0; i < 600; ++i)
         if (const Invocation each = load.run(outcome); each.f == "add")
           large += std::abs(each.value.get<int>()) > 5;
       return large;
