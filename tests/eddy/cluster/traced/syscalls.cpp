@@ -21,6 +21,17 @@ constexpr Time max_sync_delay = 5ms;
 /// A short write does not block while a pipe holds no more than this, a quarter of its capacity.
 constexpr int safe_pipe_bytes = 16 * 1024;
 
+/// On a real machine, the reader that a write wakes may take the writer's processor. Another thread
+/// can then receive the reply to a request before the writer has begun to wait for it.
+Time draw_delay_after_write(const TracedThread& thread) {
+  constexpr std::uint64_t writes_per_delay = 100;
+  constexpr Time max_delay = 5ms;
+  Random& random = thread.node.random();
+  const bool may_race = thread.node.threads().size() > 1 && thread.arg(0) != STDERR_FILENO;
+  if (!may_race || random.below(writes_per_delay) != 0) return Time(0);
+  return random.between(Time(0), max_delay);
+}
+
 Time add_clamped(Time a, Time b) {
   return b > Time::max() - a ? Time::max() : a + b;
 }
@@ -277,8 +288,10 @@ void SyscallEmulator::begin_call(TracedThread& thread) {
       return node.has_read_all() ? thread.park(Time::max()) : thread.make_ready();
     case SYS_write:
     case SYS_writev:
+      calls_[thread.tid].delay_after = draw_delay_after_write(thread);
       if (thread.arg(0) > STDERR_FILENO) break;
       thread.pacing.count_print();
+      if (calls_[thread.tid].delay_after > Time(0)) break;
       if (thread.call() == SYS_writev || thread.arg(2) > PIPE_BUF) break;
       if (node.unread_bytes(static_cast<int>(thread.arg(0))) > safe_pipe_bytes) break;
       return thread.make_ready();  // a short print needs no second stop when it returns
@@ -403,12 +416,13 @@ void SyscallEmulator::end_call(TracedThread& thread) {
   if (thread.call() == SYS_timerfd_create)  // the descriptor may be reused
     alarms_.erase({thread.pid, static_cast<int>(get_registers(thread.tid).result())});
   update_disk(thread, call.changes_file);
+  const Time delay = call.delay_after;
   call = {.restart_deadline = call.restart_deadline};
   if (contains(signalling_calls, thread.call())) {
     thread.node.mark_killed_threads();
     interrupt_parked(thread.node);
   }
-  thread.make_ready();
+  thread.make_ready(delay);
 }
 
 void SyscallEmulator::time_out(TracedThread& thread) {

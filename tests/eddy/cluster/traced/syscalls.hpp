@@ -39,6 +39,7 @@ class SyscallEmulator {
     bool changes_file = false;  ///< on the node's Disk
     bool is_rewritten = false;  ///< its arguments were changed
     bool has_timed_out = false;
+    Time delay_after{0};  ///< how long the thread is preempted once the call has returned
     Time restart_deadline = Time::max();  ///< of a call that restarts after a signal
     std::uint64_t futex_address = 0;      ///< at which the thread is parked
     std::uint32_t futex_bits = 0;
