@@ -14,6 +14,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 
 ROUNDS = 3  # other programs only make a round slower, so the fastest one counts
 
@@ -74,6 +75,25 @@ def bench_simulation(build, directory):
                             for mode in ("--simulate", "--lockstep"))
         row("100 tests of eddy fuzz, in lockstep", lockstep, "s")
         row("the same traced, compared with lockstep", traced / lockstep, "x")
+        bench_shared_processor(build, directory)
+
+
+def bench_shared_processor(build, directory):
+    """Measures elapsed time, so the machine should be idle."""
+    def elapsed_s():
+        began = time.monotonic()
+        cpu_s([build / "eddy", "test", "--simulate", "-w", "echo", "--seed", "1", "--node-count", "1",
+               "--rate", "1000", "--time-limit", "5"], cwd=directory)
+        return time.monotonic() - began
+
+    os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
+    alone = min(elapsed_s() for _ in range(ROUNDS))
+    row("5,000 traced echoes, elapsed", alone, "s")
+    rival = subprocess.Popen(["sh", "-c", "while :; do :; done"])
+    try:
+        row("the same beside a busy process, on one processor", min(elapsed_s() for _ in range(ROUNDS)) / alone, "x")
+    finally:
+        rival.kill()
 
 
 def bench_build(tree, directory):

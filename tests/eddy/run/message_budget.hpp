@@ -41,8 +41,9 @@ class MessageBudget {
     return Status::review;
   }
 
-  /// Names the commonest message, and the commonest in the other direction.
-  std::string describe() const {
+  /// Names the commonest message, and the commonest in the other direction. `quote` abbreviates
+  /// their bodies. Requires that a message has been sent.
+  std::string commonest_exchange(std::string (*quote)(const Json&)) const {
     const auto count_of = [](const auto& entry) { return entry.second.count; };
     const auto& [route, tally] = *std::ranges::max_element(tallies_, {}, count_of);
     const auto& [src, dest, type] = route;
@@ -51,9 +52,14 @@ class MessageBudget {
       if (std::get<0>(other) == dest && std::get<1>(other) == src && each.count > back.count)
         back = each;
     return fmt::format(
-        "eddy stopped the test after {} messages. The commonest exchange was {} -> {} {}{}.",
-        spent_, src, dest, short_json(tally.example),
-        back.count == 0 ? "" : fmt::format(", {} -> {} {}", dest, src, short_json(back.example)));
+        "{} -> {} {}{}", src, dest, quote(tally.example),
+        back.count == 0 ? "" : fmt::format(", {} -> {} {}", dest, src, quote(back.example)));
+  }
+
+  std::string describe() const {
+    return fmt::format("eddy stopped the test after {} messages. The commonest exchange was {}.",
+                       spent_,
+                       commonest_exchange([](const Json& body) { return short_json(body); }));
   }
 
  private:

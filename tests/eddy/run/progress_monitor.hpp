@@ -11,25 +11,28 @@
 #include <utility>
 
 #include "tests/eddy/check/json.hpp"
-#include "tests/eddy/cluster/network.hpp"
+#include "tests/eddy/run/message_budget.hpp"
 
 namespace eddy {
 
 /// Calls back twice per second of real time. Like a sampling profiler, it names the node and the
-/// message that were being handled at that moment. It does not influence the trial.
+/// message that were being handled at that moment or, if there were many messages, the commonest
+/// exchange. It does not influence the trial.
 class ProgressMonitor {
  public:
   /// `culprit` is empty unless virtual time passes at less than half the speed of real time.
   using Show = std::function<void(const std::string& culprit)>;
 
-  ProgressMonitor(const EventLoop& loop, Show show) : loop_(loop), show_(std::move(show)) {}
+  ProgressMonitor(const EventLoop& loop, const MessageBudget& budget, Show show)
+      : loop_(loop), budget_(budget), show_(std::move(show)) {}
 
   void poll() { sample(last_receiver_, "is busy"); }
 
   void on_delivery(const Message& message) {
     poll();
+    ++deliveries_;
     last_receiver_ = message.dest;
-    last_types_[message.dest] = type_of(message.body);
+    last_types_[message.dest] = quote_type(message.body);
   }
 
   /// Shows the progress if it is time to. `activity` is what the node is doing right now.
@@ -37,9 +40,13 @@ class ProgressMonitor {
     const Clock::time_point now = Clock::now();
     if (now - shown_ < 500ms) return;
     const bool is_slow = 2 * (loop_.now() - virtual_shown_) < now - shown_;
-    const std::string type = escape_controls(abbreviate(last_types_[node]));
-    const std::string culprit = fmt::format("{} {} after it received `{}`", node, activity, type);
-    show_(is_slow && !type.empty() ? culprit : "");
+    if (is_slow && deliveries_ >= many_deliveries)
+      show_("many messages, mostly " + budget_.commonest_exchange(quote_type));
+    else if (is_slow && last_types_.contains(node))
+      show_(fmt::format("{} {} after it received {}", node, activity, last_types_[node]));
+    else
+      show_("");
+    deliveries_ = 0;
     shown_ = now;
     virtual_shown_ = loop_.now();
   }
@@ -47,8 +54,16 @@ class ProgressMonitor {
  private:
   using Clock = std::chrono::steady_clock;
 
+  static constexpr int many_deliveries = 50;
+
+  static std::string quote_type(const Json& body) {
+    return '`' + escape_controls(abbreviate(std::string(type_of(body)))) + '`';
+  }
+
   const EventLoop& loop_;
+  const MessageBudget& budget_;
   Show show_;
+  int deliveries_ = 0;  ///< since the progress was last shown
   std::string last_receiver_;
   std::map<std::string, std::string> last_types_;  ///< of the messages to each node
   Clock::time_point shown_ = Clock::now();

@@ -1,6 +1,6 @@
 #include "tests/eddy/cluster/traced/traced_node.hpp"
 
-#include <sched.h>
+#include <thread>
 
 namespace eddy::traced {
 namespace {
@@ -21,6 +21,20 @@ std::string read_proc_file(int fd) {
 }
 
 }  // namespace
+
+// Yielding is fastest, but gives any other busy process on this processor a whole time slice. After
+// that has happened, the tracer takes the shortest possible sleeps for a while instead.
+void yield_to_nodes() {
+  using Clock = std::chrono::steady_clock;
+  constexpr Time min_time_slice = 500us;
+  constexpr Time max_time_slice = 10ms;
+  static Clock::time_point yields_from;
+  const Clock::time_point began = Clock::now();
+  if (began < yields_from) return std::this_thread::sleep_for(1us);
+  std::this_thread::yield();
+  const Time lost = Clock::now() - began;
+  if (lost > min_time_slice) yields_from = began + 20 * std::min(lost, max_time_slice);
+}
 
 TracedNode::TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const NodeProgram& program,
                        const std::string& id, const NodeLog::Options& log, OnMessage on_message,
@@ -122,7 +136,7 @@ void TracedNode::wake_soon() {
   // A woken read or write must proceed now, or it would race with the next use of its pipe.
   for (const auto& thread : threads_)
     if (thread->state() == ThreadState::blocked && thread->stops_after_call())
-      while (thread->is_executing()) sched_yield();
+      while (thread->is_executing()) yield_to_nodes();
   next_wake_ = std::min(next_wake_, now() + random_.between(Time(0), max_wake_delay));
 }
 

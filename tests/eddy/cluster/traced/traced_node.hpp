@@ -24,6 +24,9 @@ enum class NoteKind { outside_file, nondeterminism, slowed_down };
 /// Where a thread stops: at the next call that the tracer handles, or when its current one returns.
 enum class Until { next_stop, end_of_syscall, end_of_vfork };
 
+/// Lets the threads that share the tracer's processor run for a moment.
+void yield_to_nodes();
+
 /// The part of the tracer (tracer.cpp) that a node uses.
 class NodeTracer {
  public:

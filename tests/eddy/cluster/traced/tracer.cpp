@@ -11,7 +11,6 @@
 // 5. At that deadline, TracedThread::resume() writes the time to the node's ClockPage and lets the
 //    thread run. The tracer waits for its next stop before anything else happens.
 
-#include <sched.h>
 #include <sys/time.h>
 
 #include "tests/eddy/cluster/traced/syscalls.hpp"
@@ -286,7 +285,7 @@ class Tracer : public TracedLoop, public NodeTracer {
     while (TracedThread* const first = first_running()) {
       TracedThread& thread = *first;
       if (thread.stops_after_call())
-        sched_yield();
+        yield_to_nodes();
       else
         spin_detector_.schedule_check(thread);
       if (handle_next_stop(thread.stops_after_call() ? WNOHANG : 0)) continue;
