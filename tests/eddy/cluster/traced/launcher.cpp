@@ -203,8 +203,8 @@ pid_t fork_with_id(pid_t id) {
 
 }  // namespace
 
-Launcher::Launcher(int index, std::string directory, bool has_disk, Random& random)
-    : index_(index), directory_(std::move(directory)), has_disk_(has_disk), random_(random) {
+Launcher::Launcher(std::string directory, bool has_disk, Random& random)
+    : directory_(std::move(directory)), has_disk_(has_disk), random_(random) {
   mkfifo(random_pipe_.c_str(), 0666);
   random_fd_ = open(random_pipe_.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC);
   if (random_fd_ < 0) throw_errno("cannot create the pipe " + random_pipe_);
@@ -220,7 +220,7 @@ Launcher::~Launcher() {
   close(random_fd_);
 }
 
-void Launcher::launch(const NodeProgram& program, StandardStreams streams,
+void Launcher::launch(const NodeProgram& program, StandardStreams streams, pid_t own_pid,
                       const std::function<void(pid_t)>& follow) {
   const Time delay = random_.between(Time(0), max_start_delay);
   const bool is_restart = page_->wall_offset_ns != 0;
@@ -250,7 +250,7 @@ void Launcher::launch(const NodeProgram& program, StandardStreams streams,
   if (char byte = 0; read(attached.read_end, &byte, 1) != 1) _exit(1);
   if (getpid() == 1) mount_private_files(random_pipe_);  // why_not_repeatable() reports failure
   if (chdir(directory_.c_str()) != 0) _exit(1);
-  if (getpid() == 1 && fork_with_id(index_ + 2) != 0) {
+  if (getpid() == 1 && fork_with_id(own_pid) != 0) {
     // The first process of a namespace is special to the kernel, so it only starts the node.
     syscall(SYS_close_range, 0, ~0U, 0);
     while (wait(nullptr) > 0) continue;

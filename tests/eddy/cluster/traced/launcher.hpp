@@ -13,12 +13,13 @@ constexpr Time boot_time = 1000s;
 /// in each run.
 class Launcher {
  public:
-  /// The node's `index` determines its process id. It runs in `directory`, and draws from `random`.
-  Launcher(int index, std::string directory, bool has_disk, Random& random);
+  /// The node runs in `directory`, and draws from `random`.
+  Launcher(std::string directory, bool has_disk, Random& random);
   ~Launcher();
 
   /// Forks a traced process that runs `program`. Calls `follow` with its id, to handle its stops.
-  void launch(const NodeProgram& program, StandardStreams streams,
+  /// Within its namespace, the program has the id `own_pid`.
+  void launch(const NodeProgram& program, StandardStreams streams, pid_t own_pid,
               const std::function<void(pid_t)>& follow);
   /// Call when a thread has stopped in execve(), before the new program runs.
   void patch_program(pid_t tid);
@@ -30,7 +31,6 @@ class Launcher {
   ClockPage& clock_page() const { return *page_; }
 
  private:
-  int index_;
   std::string directory_;
   bool has_disk_;
   Random& random_;

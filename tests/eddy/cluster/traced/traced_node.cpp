@@ -36,13 +36,13 @@ void yield_to_nodes() {
   if (lost > min_time_slice) yields_from = began + 20 * std::min(lost, max_time_slice);
 }
 
-TracedNode::TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const NodeProgram& program,
+TracedNode::TracedNode(PollLoop& loop, NodeTracer& tracer, const NodeProgram& program,
                        const std::string& id, const NodeLog::Options& log, OnMessage on_message,
                        Random seed, bool power_fails)
     : ProcessHost(loop, program, id, log, std::move(on_message)),
       tracer_(tracer),
       random_(seed),
-      launcher_(index, working_directory, power_fails, random_) {
+      launcher_(working_directory, power_fails, random_) {
   if (power_fails) disk_ = std::make_unique<Disk>(directory());
 }
 
@@ -60,7 +60,8 @@ pid_t TracedNode::start_process(const NodeProgram& program, StandardStreams stre
     add_note(NoteKind::nondeterminism,
              "uses std::random_device, which reads the hardware generator unless given "
              "\"/dev/urandom\"");
-  launcher_.launch(program, streams, [this](pid_t pid) { tracer_.follow(*this, pid); });
+  launcher_.launch(program, streams, tracer_.new_pid(),
+                   [this](pid_t pid) { tracer_.follow(*this, pid); });
   return pid_;
 }
 

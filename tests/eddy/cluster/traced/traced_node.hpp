@@ -31,6 +31,8 @@ void yield_to_nodes();
 class NodeTracer {
  public:
   virtual ~NodeTracer() = default;
+  /// Returns a process id that no node of this trial has had, not even before a restart.
+  virtual pid_t new_pid() = 0;
   /// Handles the stops of the node's new process until it waits.
   virtual void follow(TracedNode& node, pid_t pid) = 0;
   /// Kills the node's processes, and waits until they have exited.
@@ -42,9 +44,8 @@ class NodeTracer {
 /// when they run.
 class TracedNode final : public ProcessHost {
  public:
-  TracedNode(PollLoop& loop, NodeTracer& tracer, int index, const NodeProgram& program,
-             const std::string& id, const NodeLog::Options& log, OnMessage on_message, Random seed,
-             bool power_fails);
+  TracedNode(PollLoop& loop, NodeTracer& tracer, const NodeProgram& program, const std::string& id,
+             const NodeLog::Options& log, OnMessage on_message, Random seed, bool power_fails);
   ~TracedNode() override;
 
   void pause() override { is_paused_ = true; }

@@ -178,12 +178,13 @@ class Tracer : public TracedLoop, public NodeTracer {
   std::unique_ptr<NodeHost> make_host(const NodeProgram& program, const std::string& id,
                                       const NodeLog::Options& log,
                                       NodeHost::OnMessage on_message) override {
-    auto node =
-        std::make_unique<TracedNode>(*this, *this, static_cast<int>(nodes_.size()), program, id,
-                                     log, std::move(on_message), random_.split(), power_fails_);
+    auto node = std::make_unique<TracedNode>(*this, *this, program, id, log, std::move(on_message),
+                                             random_.split(), power_fails_);
     nodes_.push_back(node.get());
     return node;
   }
+
+  pid_t new_pid() override { return ++last_pid_; }
 
   void follow(TracedNode& node, pid_t pid) override {
     spin_detector_.on_start(node);
@@ -436,6 +437,7 @@ class Tracer : public TracedLoop, public NodeTracer {
   Random random_;
   bool power_fails_;
   Time now_ = boot_time;
+  pid_t last_pid_ = 1;  ///< 1 is the first process of each node's namespace
   std::vector<TracedNode*> nodes_;
   SyscallEmulator syscalls_;
   SpinDetector spin_detector_;
