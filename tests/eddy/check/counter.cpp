@@ -146,17 +146,27 @@ CheckResult check_counter(const History& history, const CheckOptions&) {
   for (const auto& [low, high] : sums) acceptable.push_back(Json::array({low, high}));
   CheckResult result;
   check_all_reads(history, result);
+  const auto is_acceptable = [&](const Op* read) {
+    const auto value = read->value.get<std::int64_t>();
+    return std::ranges::any_of(sums,
+                               [&](Range sum) { return sum.low <= value && value <= sum.high; });
+  };
   for (const Op* read : final_reads) {
     values.push_back(read->value);
-    const Sentence who_read("{} read {} at the end", client_of(*read), read->value);
+    if (is_acceptable(read)) continue;
+    errors.push_back(to_json(*read));
     const auto value = read->value.get<std::int64_t>();
-    if (std::ranges::none_of(sums,
-                             [&](Range sum) { return sum.low <= value && value <= sum.high; })) {
-      errors.push_back(to_json(*read));
-      const Symptom symptom = value < sums.back().high ? Symptom::low_sum : Symptom::other;
-      result.add("final-read", Sentence("{}, but {}", who_read, explain_wrong_sum(sums, value)),
-                 symptom);
-    }
+    Sentence sentence("{} read {} at the end, but {}", client_of(*read), read->value,
+                      explain_wrong_sum(sums, value));
+    const auto probe = std::ranges::find_if(final_reads, [&](const Op* op) {
+      return op > read && op->phase == Phase::agreement && op->node == read->node &&
+             is_acceptable(op);
+    });
+    if (probe != final_reads.end())
+      sentence += Sentence(" The sum arrived too late: {} returned it at {}.",
+                           mention(**probe, read->node), format_seconds((*probe)->time_ns));
+    result.add("final-read", sentence,
+               value < sums.back().high ? Symptom::low_sum : Symptom::other);
   }
   result.metrics = {{"error-count", errors.size()},
                     {"errors", errors},

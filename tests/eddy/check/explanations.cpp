@@ -29,8 +29,8 @@ const Strings finding_order = {
     "invalid",
     // Why data may be missing, and then the missing data.
     finding_kind::silenced, "uncorrelated-reply", "refused-commit", "not-supported", "never-polled",
-    finding_kind::lost, "final-read", "lost-add", finding_kind::disagreement, "unseen",
-    budget_check, "unknown",
+    finding_kind::lost, "final-read", "lost-add", finding_kind::disagreement, finding_kind::late,
+    "unseen", budget_check, "unknown",
     // Timeouts and errors.
     "unanswered", "no-final-read", "no-final-write", availability_check,
     // Faults that lose nothing, and then the lack of anything to check.

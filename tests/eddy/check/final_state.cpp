@@ -11,6 +11,7 @@ namespace {
 
 /// Maelstrom's final polls do not count, because they may stop before the end of a log.
 bool is_final_read(const Op& op) {
+  if (op.phase == Phase::final && op.f == "poll") return false;
   return op.final || op.phase == Phase::agreement || (op.phase == Phase::final && op.f == "read");
 }
 

@@ -93,6 +93,7 @@ namespace finding_kind {
 inline constexpr char mismatched_reply[] = "mismatched-reply";
 inline constexpr char silenced[] = "silenced";
 inline constexpr char lost[] = "lost";
+inline constexpr char late[] = "late";
 inline constexpr char disagreement[] = "disagreement";
 }  // namespace finding_kind
 

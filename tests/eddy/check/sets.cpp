@@ -164,6 +164,24 @@ Sentence explain_absence(const Element& element) {
                   proof);
 }
 
+/// Reports an element that Maelstrom calls lost. A later probe of the node may show that it is
+/// late.
+void report_absence(const Element& element, const History& history, CheckResult& result) {
+  const Op& absent = *element.last_absent;
+  const auto is_element = [&](const Json& value) { return same_value(value, element.value); };
+  const auto probe =
+      std::find_if(history.begin() + (&absent - history.data()), history.end(), [&](const Op& op) {
+        return op.phase == Phase::agreement && op.node == absent.node &&
+               std::any_of(op.value.begin(), op.value.end(), is_element);
+      });
+  Sentence sentence = explain_absence(element);
+  const bool is_late = probe != history.end();
+  if (is_late)
+    sentence += Sentence(" It arrived too late for the final read: {} returned it at {}.",
+                         mention(*probe, probe->node), format_seconds(probe->time_ns));
+  result.add(is_late ? finding_kind::late : finding_kind::lost, sentence, Symptom::missing_value);
+}
+
 /// `add` names the operation that adds an element. The metrics are those of Jepsen, with latencies
 /// in whole milliseconds.
 CheckResult check_set_full(const std::string& add, const History& history, const CheckOptions&) {
@@ -180,7 +198,7 @@ CheckResult check_set_full(const std::string& add, const History& history, const
     } else if (element.is_lost()) {
       element.latency_ms = latency_ms(element, element.last_present);
       lost.push_back(element);
-      result.add(finding_kind::lost, explain_absence(element), Symptom::missing_value);
+      report_absence(element, history, result);
     } else {
       never_read.push_back(element);
     }

@@ -1,5 +1,7 @@
 #include "tests/eddy/cluster/services.hpp"
 
+#include <memory>
+
 namespace eddy {
 
 using glomers::ErrorCode;
@@ -13,8 +15,9 @@ Service lin_tso() {
   };
 }
 
-void add_services(Network& network, Random random) {
-  const auto add = [&network](const std::string& id, const Service& service) {
+CatchUp add_services(Network& network, Random random) {
+  const auto add = [&network](const std::string& id, const Service& model) {
+    auto service = std::make_shared<Service>(model);
     network.add(id, Network::Role::service, [&network, id, service](const Message& request) {
       std::optional<Json> reply;
       if (network.faults().refusing_services)
@@ -22,16 +25,26 @@ void add_services(Network& network, Random random) {
             RpcError(ErrorCode::temporarily_unavailable, id + " is temporarily unavailable")
                 .to_body());
       else
-        reply = service(request);
+        reply = (*service)(request);
       if (!reply) return;
       (*reply)["in_reply_to"] = field_or_null(request, "msg_id");  // of any type
       network.send({id, request.src, std::move(*reply)});
     });
+    return service;
   };
   add("lin-kv", glomers::lin_kv_model(canonical_text));
-  add("seq-kv", glomers::seq_kv_model(random.split(), canonical_text));
-  add("lww-kv", glomers::lww_kv_model(random.split(), canonical_text));
+  const auto sequential = add("seq-kv", glomers::seq_kv_model(random.split(), canonical_text));
+  const auto eventual = add("lww-kv", glomers::lww_kv_model(random.split(), canonical_text));
   add("lin-tso", lin_tso());
+  return [sequential, eventual](const std::string& node) {
+    // On average, each read halves the lag of seq-kv, and one in four updates a replica of lww-kv.
+    constexpr int reads = 100;
+    const Message read = {node, "", {{"type", "read"}}};
+    for (int i = 0; i < reads; ++i) {
+      (*sequential)(read);
+      (*eventual)(read);
+    }
+  };
 }
 
 }  // namespace eddy

@@ -14,7 +14,11 @@ Service lin_tso();
 
 inline const Strings service_names = {"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
 
+/// Makes seq-kv and lww-kv show this node all writes so far. Otherwise they catch up only with each
+/// request, however much time passes.
+using CatchUp = std::function<void(const std::string& node)>;
+
 /// Adds all four services to the network.
-void add_services(Network& network, Random random);
+CatchUp add_services(Network& network, Random random);
 
 }  // namespace eddy

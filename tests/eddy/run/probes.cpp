@@ -34,7 +34,7 @@ std::set<Json> suspect_keys(const Checker& checker, const History& history) {
 
 }  // namespace
 
-bool Prober::read_until_settled() {
+bool Prober::read_until_settled(const CatchUp& catch_up) {
   constexpr std::size_t max_rounds = 20;
   context_.trial.phase = Phase::agreement;
   const Workload& workload = context_.workload;
@@ -50,6 +50,7 @@ bool Prober::read_until_settled() {
     if (found.empty() || (is_old && pause == workload.max_lag)) break;
     earlier.push_back(found);
     pause = is_old ? workload.max_lag : recovery_time;
+    for (const std::string& node : context_.test.nodes) catch_up(node);
     context_.run_for(pause);
     if (!probe_survivors(read_back)) return false;
   }

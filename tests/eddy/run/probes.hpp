@@ -3,6 +3,7 @@
 // Probes examine the cluster after the final operations: do the nodes agree, and do they still
 // accept writes? Writes come last, because a write may repair what a node has missed.
 
+#include "tests/eddy/cluster/services.hpp"
 #include "tests/eddy/run/worker.hpp"
 
 namespace eddy {
@@ -16,7 +17,7 @@ class Prober {
 
   /// Reads all data from each survivor, and does so again until they agree or a difference has
   /// lasted for Workload::max_lag. Returns false if a read still failed after its retries.
-  bool read_until_settled();
+  bool read_until_settled(const CatchUp& catch_up);
 
   /// Writes to each survivor. The writes stay in the history only if one of them fails.
   void write_to_each_node();

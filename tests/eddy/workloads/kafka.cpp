@@ -88,7 +88,7 @@ class KafkaClient {
         update_max(next_offsets_, key, is_last ? offset : offset + 1);
         if (!messages[key].empty()) commits[key] = offset;
       }
-      if (commits.empty() || invocation.final) return done(polled);  // a probe only reads
+      if (commits.empty() || invocation.final) return done(polled);  // a final poll only reads
       commit(commits, invocation, polled, port, done);
     };
     const ClientRequest request = {{{"type", "poll"}, {"offsets", next_offsets_}},
@@ -150,6 +150,7 @@ class KafkaGenerator {
  public:
   explicit KafkaGenerator(const WorkloadOptions& options)
       : worker_count_(options.worker_count),
+        is_strict_(options.strict),
         p_assign_(options.strict ? 1.0 / 6 : 1.0 / 64),
         pool_(options.key_count > 0 ? options.key_count : 10, options.max_writes_per_key) {}
 
@@ -190,7 +191,10 @@ class KafkaGenerator {
       return FinalStep{{.f = "assign",
                         .value = keys_of(consumer.unread),
                         .extra = {{"seek-to-beginning", true}}}};
-    return FinalStep{poll_invocation(), step == 2 ? Time(0) : random.between(0ms, 400ms)};
+    // Maelstrom's polls commit the same offsets on every node, which hides any disagreement.
+    Invocation poll = poll_invocation();
+    poll.final = is_strict_;
+    return FinalStep{poll, step == 2 ? Time(0) : random.between(0ms, 400ms)};
   }
 
  private:
@@ -210,6 +214,7 @@ class KafkaGenerator {
   }
 
   int worker_count_;
+  bool is_strict_;
   /// A client polls and commits only its assigned keys, and Maelstrom rarely assigns any, so most
   /// polls of a short test would be empty.
   double p_assign_;

@@ -287,7 +287,7 @@ struct Commit {
 
 Offsets commits_of(const KafkaOperation& op) {
   Offsets offsets;
-  if (op.completion->final) return offsets;  // a probe only reads
+  if (op.completion->final) return offsets;  // a final poll only reads
   for (const auto& [message, offset] : op.polls)
     update_max(offsets, message->log->key, offset.value_or(0));
   if (const Json* const attempted = find_ptr(op.completion->extra, "commits"))
