@@ -195,7 +195,7 @@ Test SeedTests::test_for_seed(std::uint64_t seed) const {
   if (base.spec->has_keys) test.key_count = one_of({1, 3, 10}, random);
   if (base.spec->has_transactions) test.max_txn_length = one_of({2, 4, 8}, random);
   // Maelstrom sends `topology` once its slowest node has started.
-  if (base.spec->has_topology) test.setup_delay_ms = one_of({0, 0, 0, 200, 2000}, random);
+  test.setup_delay_ms = base.spec->has_topology ? one_of({0, 0, 0, 200, 2000}, random) : 0;
   return resolve(test);
 }
 
