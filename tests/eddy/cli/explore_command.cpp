@@ -48,16 +48,12 @@ int show_schedule(const ExploredTest& test, const Schedule& schedule, const std:
   const Strings deviations = run_schedule(test, schedule).log.deviations;
   std::cout << labeled_line("schedule", to_string(schedule));
   for (const std::string& sentence : deviations) std::cout << "  - " << sentence << '\n';
-  FaultCounts faults;
-  for (const Choice& choice : schedule)
-    if (const auto fault = fault_of(choice.deviation)) ++faults[*fault];
   DriverLog log;
   return run_and_show(test, {.store = store,
                              .no_shrink = true,
                              .driver = make_driver(test, schedule, log),
                              .again = schedule_command(test, schedule),
-                             .deviations = deviations,
-                             .faults = faults});
+                             .deviations = deviations});
 }
 
 /// Explores the test, and shows the smallest failure. Returns the exit status.

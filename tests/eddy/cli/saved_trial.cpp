@@ -24,18 +24,21 @@ void log_network_event(const TestOptions& options, const NetworkEvent& event, Ti
                            event.message_id, dump_json(event.message));
 }
 
-/// Returns a note on those of the faults that the challenges never inject, or "". Only six
-/// workloads have challenges.
-std::string note_on_faults(const std::string& workload, FaultCounts faults) {
+/// Returns the faults that the workload's challenges inject, or nothing if it has no challenge.
+std::optional<FaultKinds> challenge_faults(const std::string& workload) {
   if (contains(Strings{"unique-ids", "broadcast", "g-counter", "txn-rw-register"}, workload))
-    faults.erase(FaultKind::partition);
-  else if (workload != "echo" && workload != "kafka")
-    return "";
+    return FaultKinds{FaultKind::partition};
+  if (workload == "echo" || workload == "kafka") return FaultKinds();
+  return std::nullopt;
+}
+
+/// Returns the names of the faults that affected the trial, but that its challenges never inject.
+Strings extra_faults(const Trial& trial) {
+  const std::optional<FaultKinds> usual = challenge_faults(trial.test.options.workload);
   Strings names;
-  for (const auto& [fault, count] : faults) names.push_back(fault_spec(fault).name);
-  if (names.empty()) return "";
-  return labeled_line("note", "this test has faults that the challenges for {} never inject: {}",
-                      workload, join(names, ", "));
+  for (const auto& [fault, count] : count_effective_faults(trial))
+    if (usual && !contains(*usual, fault)) names.push_back(fault_spec(fault).name);
+  return names;
 }
 
 /// A trial, and the directory that stores its files.
@@ -118,10 +121,6 @@ class SavedTrial {
 
   /// Prints the excerpt of the timeline, the command, and the path of the report.
   void show_details() const {
-    if (!trial_.result.passed())
-      std::cout << note_on_faults(test_.options.workload, options_.driver
-                                                              ? options_.faults
-                                                              : count_effective_faults(trial_));
     for (const std::string& line : excerpt_) std::cout << line << '\n';
     std::cout << labeled_line("again", options_.again)
               << labeled_line("report", "{}/report.html (open it in a browser)",
@@ -144,9 +143,29 @@ class SavedTrial {
     return false;
   }
 
+  /// Searches for a failure that needs only the challenges' faults, and returns whether it found
+  /// none. One that resembles `trial_` replaces it, unless that would add a fault that the user
+  /// left out.
+  bool try_challenge_faults() try {
+    if (extra_faults(trial_).empty()) return false;
+    std::optional<Trial> found = fail_with_faults(trial_, *challenge_faults(test_.options.workload),
+                                                  ProgressLine().callback());
+    if (!found) return true;
+    const auto is_allowed = [&](FaultKind fault) {
+      return test_.options.has_fault(fault) || contains(options_.allowed_faults, fault);
+    };
+    if (found->result.resembles(trial_.result) &&
+        std::ranges::all_of(found->test.options.faults, is_allowed))
+      trial_ = std::move(*found);
+    return false;
+  } catch (const Interrupted&) {  // shrink() sees the interrupt too
+    return false;
+  }
+
   /// Shrinks the test, then saves and shows the result. Returns false if it no longer fails.
   /// Consumes `trial_`, so it must run in a process of its own.
   bool show_smallest() {
+    const bool needs_extra_faults = try_challenge_faults();
     const TrialResult failure = trial_.result;
     TestOptions shrunk = shrink(std::move(trial_), ProgressLine().callback());
     shrunk.log_stderr = shrunk.log_net_send = shrunk.log_net_recv = false;
@@ -165,6 +184,11 @@ class SavedTrial {
     const std::string faults = join(fault_names(shrunk.faults), ", ");
     if (test_.options.targeted && !was_interrupted)
       std::cout << labeled_line("faults", faults.empty() ? "none required" : "required: " + faults);
+    if (const Strings extra = extra_faults(smallest.trial_); needs_extra_faults && !extra.empty())
+      std::cout << labeled_line("note",
+                                "a short search found no failure without the faults that the "
+                                "challenges for {} never inject: {}",
+                                shrunk.workload, join(extra, ", "));
     smallest.save();
     write_report(directory_);  // again, with a link to the smallest test
     smallest.show_details();

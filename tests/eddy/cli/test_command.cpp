@@ -89,6 +89,7 @@ int run_seeds(const SeedTests& tests, const SeedLimits& limits, SaveOptions save
   }
 
   const std::uint64_t seed = results.failed.begin()->first;
+  save.allowed_faults = tests.base.options.faults;
   // Running the test again records its messages, which may reveal the cause.
   save.before_verdict = [&](const TrialResult& result) {
     if (result.passed())

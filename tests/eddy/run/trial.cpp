@@ -186,6 +186,12 @@ bool TrialResult::fails_like(const TrialResult& other) const {
   return verdict == other.verdict && signature() == other.signature();
 }
 
+bool TrialResult::resembles(const TrialResult& other) const {
+  const Strings kinds = {finding_kind::lost, finding_kind::disagreement};
+  return fails_like(other) ||
+         (contains(kinds, first_anomaly()) && contains(kinds, other.first_anomaly()));
+}
+
 std::vector<const Op*> main_invocations(const Trial& trial) {
   std::vector<const Op*> invocations;
   for (const Op& op : trial.history)

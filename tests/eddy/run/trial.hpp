@@ -35,6 +35,9 @@ struct TrialResult : HistoryResult {
   /// This one may have further anomalies, since one bug often causes several. The exception is
   /// `stats` (no operation of some type succeeded), which merely removing operations can cause.
   bool fails_like(const TrialResult& other) const;
+  /// Like fails_like(), but equates `lost` with `disagreement`. Which of them a missing value
+  /// causes may depend only on the node that is read last.
+  bool resembles(const TrialResult& other) const;
 };
 
 struct Trial {

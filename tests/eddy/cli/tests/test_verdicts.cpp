@@ -370,7 +370,7 @@ TEST_CASE("the mistakes of published solutions are found, and the output has the
        {"was sent at 13.000 s."}},
       {"repeated-cas",
        "explore -w g-counter --nemesis loss,partition --script 'n0 add 1'",
-       {"never inject: loss\n"}},
+       {"LOST"}},
       {"spinning-cas",
        counter + "--message-budget 0.1",
        {"why         message-budget", R"("type":"cas"}, lin-kv -> n)"},
