@@ -70,9 +70,11 @@ CheckResult check_recovery(const Checker& checker, const History& history) {
 }
 
 /// Reports the first type of operation that timed out although no fault was active or recent.
-void find_timeouts(const History& history, CheckResult& causes) {
+void find_timeouts(const History& history, const FaultKinds& idle_faults, CheckResult& causes) {
   constexpr Time aftermath = 5s;
-  const std::vector<FaultSpan> faults = fault_spans(history);
+  std::vector<FaultSpan> faults = fault_spans(history);
+  std::erase_if(faults,
+                [&](const FaultSpan& fault) { return contains(idle_faults, fault.spec->kind); });
   std::map<std::string, std::size_t> totals;  // by operation type
   std::vector<const Op*> timeouts;
   std::set<std::string> nodes;
@@ -227,7 +229,7 @@ HistoryResult check_history(const Checker& checker, const History& whole_history
   // The clients of a strict test recover from a refused commit, so there it explains nothing.
   const bool refuses_commits =
       find_refused_commits(history, strict && trial ? workload : checks[causes_source]);
-  if (!facts.was_explored) find_timeouts(history, checks[causes_source]);
+  if (!facts.was_explored) find_timeouts(history, facts.idle_faults, checks[causes_source]);
 
   results.passes_maelstrom = workload.verdict() == Verdict::valid && !refuses_commits;
   if (strict) set_strict_only(workload, false);

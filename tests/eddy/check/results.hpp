@@ -59,8 +59,9 @@ struct HistoryResult {
 struct TrialFacts {
   /// The guarantee to check after crashes. If not set, Maelstrom's rules apply.
   std::optional<CrashTolerance> tolerance = {};
-  bool was_explored = false;  ///< a schedule lost and delayed messages without recording a fault
-  ChecksByName checks = {};   ///< results of the checks that the trial ran itself
+  bool was_explored = false;    ///< a schedule lost and delayed messages without recording a fault
+  ChecksByName checks = {};     ///< results of the checks that the trial ran itself
+  FaultKinds idle_faults = {};  ///< those that had no node or message to act on
 };
 
 /// Whether the nodes may have stopped for good, because some crashed and they tolerate no crash.

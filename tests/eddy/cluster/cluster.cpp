@@ -116,7 +116,7 @@ Violations Cluster::violations() const {
 Notes Cluster::notes() const {
   Notes notes = notes_;  // all nodes run the same program, so one note on each topic is enough
   for (const auto& [id, member] : members_) {
-    if (const std::string& line = member.host->log().first_exception(); !line.empty())
+    if (const std::string& line = member.host->log().exception(); !line.empty())
       notes.emplace("exception", id + " logged: " + escape_controls(abbreviate(line)));
     if (const std::string note = member.host->note(); !note.empty())
       notes.emplace("host", id + ' ' + note);

@@ -61,10 +61,25 @@ bool is_error(const std::string& line) {
          (contains(line, "ssertion ") && !line.starts_with(' '));
 }
 
+/// If line `i` is the exception that ends a Python traceback, returns where it was raised, if
+/// possible outside the standard library. Otherwise returns "".
+std::string place_of_traceback(const std::deque<std::string>& lines, std::size_t i) {
+  const std::string name = lines[i].substr(0, lines[i].find(':'));
+  if (name.empty() || contains(name, " ")) return "";
+  std::string place;
+  while (i-- > 0 && lines[i].starts_with(' ')) {
+    if (!lines[i].starts_with("  File \"")) continue;
+    place = lines[i].substr(lines[i].find_last_of("/\"", lines[i].rfind('"') - 1) + 1);
+    std::erase(place, '"');
+    if (!contains(lines[i], "/lib/python")) break;
+  }
+  return place;
+}
+
 /// Returns the index of the last error, or else of the last line.
 std::size_t find_error(const std::deque<std::string>& lines) {
   for (std::size_t i = lines.size(); i-- > 0;)
-    if (is_error(lines[i])) return i;
+    if (is_error(lines[i]) || !place_of_traceback(lines, i).empty()) return i;
   return lines.size() - 1;
 }
 
@@ -103,11 +118,6 @@ void NodeLog::write(std::string_view text) {
     const std::string line = std::exchange(unfinished_, {});
     if (options_.show) std::cerr << fmt::format("{}: {}\n", node_, line);
     if (is_routine(line)) continue;
-    const std::size_t uncaught =
-        line.find("uncaught exception");  // after the node library's prefix
-    if (first_exception_.empty() && uncaught != std::string::npos)
-      first_exception_ = line.substr(uncaught);
-    if (first_exception_.empty() && is_exception(line)) first_exception_ = line;
     if (sanitizer_report_.empty()) {
       if (begins_sanitizer_report(line)) sanitizer_report_ = abbreviate(line);
       if (!last_lines_.empty() && begins_race_report(last_lines_.back(), line))
@@ -117,6 +127,7 @@ void NodeLog::write(std::string_view text) {
         !contains(line, "sanitizer"))
       report_place_ = place_in(line);
     last_lines_.push_back(line);
+    look_for_exception();
     if (is_error(line)) lines_since_event_ = 0;
     if (++lines_since_event_ > max_lines) {
       last_lines_.erase(last_lines_.begin() + first_lines_kept);
@@ -125,6 +136,30 @@ void NodeLog::write(std::string_view text) {
       last_lines_.pop_front();
     }
   }
+}
+
+/// Examines the newest line.
+void NodeLog::look_for_exception() {
+  using enum Severity;
+  const auto offer = [this](Severity severity, const std::string& text) {
+    if (severity <= severity_) return;
+    severity_ = severity;
+    exception_ = text;
+  };
+  const std::size_t last = last_lines_.size() - 1;
+  const std::string& line = last_lines_[last];
+  has_dead_thread_ |= line.starts_with("Exception in thread ") || contains(line, "panicked at ") ||
+                      contains(line, "terminated with exception");
+  // Python prints the exception that was being handled, a blank line, this one, and the new one.
+  if (contains(line, "he above exception") && last >= 2 &&
+      exception_.starts_with(last_lines_[last - 2]))
+    severity_ = mentioned;
+  else if (const std::size_t start = line.find("uncaught exception"); start != std::string::npos)
+    offer(uncaught, line.substr(start));  // after the node library's prefix
+  else if (const std::string place = place_of_traceback(last_lines_, last); !place.empty())
+    offer(has_dead_thread_ ? uncaught : with_traceback, fmt::format("{} ({})", line, place));
+  else if (is_exception(line))
+    offer(has_dead_thread_ ? with_traceback : mentioned, line);
 }
 
 std::deque<std::string> NodeLog::last_lines() const {
@@ -151,6 +186,7 @@ void NodeHost::fail(const std::string& cause, const std::string& line, FailureKi
   else if (!quotes_error || log_lines.size() > 1)
     text += "\n  the end of its log:\n    " + join(log_lines, "\n    ");
   NodeFailure failure(id_, text, kind);
+  failure.unread_messages = count_unread_messages();
   if (kind == FailureKind::death)
     failure.fingerprint = std::hash<std::string>()(
         cause + (log_lines.empty() ? "" : identify_crash(log_lines, error)));

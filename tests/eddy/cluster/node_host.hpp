@@ -38,6 +38,7 @@ struct NodeFailure : std::runtime_error {
   std::string node;
   /// Tells deaths apart: a hash of the exit, the logged error and its place in the source.
   std::size_t fingerprint = 0;
+  int unread_messages = 0;  ///< those that were delivered last, and that the node never read
 };
 
 /// Appended to the cause of a failure for which Maelstrom does not end the test.
@@ -71,17 +72,24 @@ class NodeLog {
            (contains(sanitizer_report_, report_place_) ? "" : " at " + report_place_);
   }
 
-  /// Returns the first line that names an exception or a panic, or "".
-  const std::string& first_exception() const { return first_exception_; }
+  /// Returns the first of the exceptions or panics that the node is least likely to have handled,
+  /// or "".
+  const std::string& exception() const { return exception_; }
 
  private:
+  enum class Severity { none, mentioned, with_traceback, uncaught };
+
+  void look_for_exception();
+
   std::string node_;
   Options options_;
   std::ofstream file_;
   std::string unfinished_;
   std::deque<std::string> last_lines_;
   std::size_t lines_since_event_ = 0;  ///< since the last message or error
-  std::string first_exception_;
+  std::string exception_;
+  Severity severity_ = Severity::none;  ///< of `exception_`
+  bool has_dead_thread_ = false;
   std::string sanitizer_report_;
   std::string report_place_;
 };
@@ -131,6 +139,8 @@ class NodeHost {
  protected:
   /// Appends the node's new output to the log.
   virtual void read_log() {}
+  /// Returns how many messages the node has not begun to read, as far as the host can tell.
+  virtual int count_unread_messages() const { return 0; }
 
   /// Returns the message as a line of the node's input, with its newline.
   static std::string format_input(const Message& message);

@@ -78,12 +78,21 @@ void ProcessHost::resume() {
 void ProcessHost::deliver(const Message& message) {
   if (!pipes_) return;
   log_.on_message();
-  pipes_->queue_input(format_input(message));
+  const std::string line = format_input(message);
+  input_sizes_.push_back(line.size());
+  pipes_->queue_input(line);
   const std::size_t waiting = pipes_->queued_bytes();
   if (waiting > max_unread_input_bytes)
     fail(fmt::format("stopped reading its input: {} bytes are queued", waiting), "",
          FailureKind::flood);
   loop_.watch(pipes_->ends().input, POLLOUT, [this] { write_input(); });
+}
+
+int ProcessHost::count_unread_messages() const {
+  std::size_t bytes = pipes_ ? unread_input_bytes() : unread_bytes_at_exit_;
+  auto size = input_sizes_.rbegin();
+  for (; size != input_sizes_.rend() && *size <= bytes; ++size) bytes -= *size;
+  return static_cast<int>(size - input_sizes_.rbegin());
 }
 
 void ProcessHost::write_input() {
@@ -116,6 +125,7 @@ void ProcessHost::handle_exit() {
   for (const std::string& line : take_lines(pipes_->output)) on_message_(parse_output(line));
   if (!pipes_) return;  // a fault has killed it meanwhile
   const std::string line = pipes_->output;
+  unread_bytes_at_exit_ = unread_input_bytes();
   fail_exit(shut_down(/*is_exiting=*/true), line);  // the output closes just before the exit
 }
 

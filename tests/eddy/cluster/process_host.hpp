@@ -25,9 +25,7 @@ class ProcessHost : public NodeHost {
   void pause() override;
   void resume() override;
   void deliver(const Message& message) override;
-  bool has_read_all() const override {
-    return !pipes_ || (pipes_->queued_bytes() == 0 && bytes_in(pipes_->ends().input) == 0);
-  }
+  bool has_read_all() const override { return !pipes_ || unread_input_bytes() == 0; }
   /// Returns how many bytes wait in the pipe of its STDOUT_FILENO or STDERR_FILENO.
   int unread_bytes(int stream) const {
     if (!pipes_) return 0;
@@ -47,6 +45,10 @@ class ProcessHost : public NodeHost {
   void read_log() override;
 
  private:
+  std::size_t unread_input_bytes() const {
+    return pipes_->queued_bytes() + static_cast<std::size_t>(bytes_in(pipes_->ends().input));
+  }
+  int count_unread_messages() const override;
   int shut_down(bool is_exiting);
   void handle_exit();
 
@@ -54,9 +56,11 @@ class ProcessHost : public NodeHost {
   NodeProgram program_;
   TemporaryDirectory directory_;
 
-  std::optional<ChildProcess> process_;  ///< unless a subclass starts the process
-  std::optional<ChildPipes> pipes_;      ///< while the node runs
-  int exit_fd_ = -1;                     ///< see open_process()
+  std::optional<ChildProcess> process_;   ///< unless a subclass starts the process
+  std::optional<ChildPipes> pipes_;       ///< while the node runs
+  int exit_fd_ = -1;                      ///< see open_process()
+  std::vector<std::size_t> input_sizes_;  ///< of the messages to the node, in bytes
+  std::size_t unread_bytes_at_exit_ = 0;
 };
 
 }  // namespace eddy

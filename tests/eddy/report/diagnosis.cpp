@@ -104,26 +104,29 @@ Evidence find_stale_reply(const MessageLog& log, const Trial& trial, const Op& r
   return stale.empty() ? Evidence() : stale.begin()->second;
 }
 
-/// If a node died, adds the last message that it received to the error.
+/// If a node died, adds the last message that it read to the error.
 void add_last_message(const MessageLog& log, TrialResult& result) {
   if (!result.ended_by(FailureKind::death) && !result.ended_by(FailureKind::stuck)) return;
   Explanation& failure = result.explanations.front();
-  const LoggedMessage* last = nullptr;
+  std::multimap<Time, const LoggedMessage*> inputs;
   for (const LoggedMessage& message : log.messages())
-    if (message.dest == failure.sentence.nodes.front() && !message.received.empty() &&
-        (!last || message.received.back() >= last->received.back()))
-      last = &message;
-  if (!last || last->src == init_client || log.unrecorded_count() > 0) return;
+    if (message.dest == result.node_failure->node)
+      for (const Time time : message.received) inputs.emplace(time, &message);
+  const int unread = result.node_failure->unread_messages;
+  if (unread >= std::ssize(inputs)) return;
+  const LoggedMessage* const last = std::next(inputs.rbegin(), unread)->second;
+  if (last->src == init_client || log.unrecorded_count() > 0) return;
   result.error.insert(std::min(result.error.find('\n'), result.error.size()),
                       fmt::format(" (its last input had a body of {} bytes)", last->body_bytes));
-  result.error += fmt::format("\n  the last message that it received, from {}: {}", last->src,
+  result.error += fmt::format("\n  the last message that it read, from {}: {}", last->src,
                               abbreviate(last->body));
   failure.sentence.text = result.error;
   failure.message = last->id;
 }
 
 struct TimelineEvent {
-  /// `named`: an explanation refers to it. `essential`: the first one does, or it is a notice.
+  /// `named`: an explanation refers to it. `essential`: the verdict does, or it is a loss or a
+  /// notice.
   enum Kind { other, operation, named, essential };
 
   Time time;
@@ -209,6 +212,25 @@ std::map<std::size_t, std::size_t> count_repeats(const Trial& trial, const Messa
   return shown;
 }
 
+/// Returns the ids of the lost messages among those `shown`. If there are many, returns those that
+/// were sent closest to the first operation that the verdict names, or else to the last operation.
+std::set<std::size_t> main_losses(const Trial& trial, const MessageLog& log,
+                                  const std::map<std::size_t, std::size_t>& shown,
+                                  const std::set<std::int64_t>& named_ops) {
+  constexpr std::size_t max_losses = 10;
+  if (trial.history.empty()) return {};
+  const Op& op =
+      named_ops.empty() ? trial.history.back() : *find_op(trial.history, *named_ops.begin());
+  std::multimap<Time, std::size_t> by_distance;
+  for (const auto& [id, repeats] : shown)
+    if (const LoggedMessage& message = log.messages()[id]; !message.lost.empty())
+      by_distance.emplace(std::chrono::abs(message.sent - trial.began - Time(op.time_ns)), id);
+  std::set<std::size_t> ids;
+  for (const auto& [distance, id] : by_distance)
+    if (ids.size() < max_losses) ids.insert(id);
+  return ids;
+}
+
 /// Selects all essential lines, then those that explanations name, then the faults and operations
 /// of a small test, then the lines that follow any of these most closely. If an error ended the
 /// test, selects the last lines instead.
@@ -235,6 +257,7 @@ Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Ki
 
   std::set<std::size_t> selected;
   Strings excerpt;
+  std::size_t limit = max_lines;
   for (const auto& [line_rank, line] : ranking) {
     selected.insert(line);
     Strings longer;
@@ -243,7 +266,8 @@ Strings select_excerpt(const Strings& lines, const std::vector<TimelineEvent::Ki
       longer.push_back(lines[i]);
     }
     if (!selected.contains(lines.size() - 1)) longer.push_back("    ...");
-    if (longer.size() > max_lines && line_rank > 0) break;
+    if (longer.size() > limit && line_rank > 0) break;
+    if (line_rank == 0) limit = std::max(limit, longer.size() + max_lines / 2);  // room for context
     excerpt = longer;
   }
   return excerpt;
@@ -273,10 +297,18 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
   std::set<std::size_t> named_messages;
   for (const Explanation& explanation : trial.result.explanations)
     if (explanation.message) named_messages.insert(*explanation.message);
+  const std::vector<Explanation> verdict = trial.result.main_explanations();
+  const std::set<std::int64_t> essential_ops = trial.mentioned_ops(verdict);
+  const auto repeats_by_id = count_repeats(trial, log, named_messages);
+  std::set<std::size_t> essential_messages = main_losses(trial, log, repeats_by_id, essential_ops);
+  for (const Explanation& explanation : verdict)
+    if (explanation.message) essential_messages.insert(*explanation.message);
   std::vector<TimelineEvent> events;
-  for (const auto& [id, repeats] : count_repeats(trial, log, named_messages)) {
+  for (const auto& [id, repeats] : repeats_by_id) {
     const LoggedMessage& message = log.messages()[id];
-    const TimelineEvent::Kind kind = named_messages.contains(id) ? named : other;
+    const TimelineEvent::Kind kind = essential_messages.contains(id) ? essential
+                                     : named_messages.contains(id)   ? named
+                                                                     : other;
     std::string text =
         fmt::format("{} -> {} {}", message.src, message.dest, abbreviate(message.body));
     if (repeats > 0) text += fmt::format(" (and {} more like it)", repeats);
@@ -287,7 +319,6 @@ Timeline build_timeline(const Trial& trial, const MessageLog& log) {
       events.push_back({time - trial.began, "LOST", kind, &message, true});
   }
   const std::set<std::int64_t> named_ops = trial.mentioned_ops();
-  const std::set<std::int64_t> essential_ops = trial.mentioned_ops(/*explanation_count=*/1);
   for (const Op& op : trial.history) {
     const TimelineEvent::Kind kind = essential_ops.contains(op.index) ? essential
                                      : named_ops.contains(op.index)   ? named

@@ -7,16 +7,14 @@ namespace {
 
 /// Returns the verdict with its first explanations, or the error, and then the notes.
 std::string verdict_lines(const TrialResult& result) {
-  constexpr std::size_t max_explanations = 3;
   constexpr const char* names[] = {"valid", "unknown", "INVALID"};
   if (!result.error.empty()) return labeled_line("error", result.error) + note_lines(result.notes);
   const std::vector<Explanation>& all = result.explanations;
   std::string text = labeled_line("verdict", names[static_cast<int>(result.verdict)]);
-  std::set<std::string> shown;  // kinds
-  for (const Explanation& each : all)
-    if (shown.size() < max_explanations && shown.insert(each.kind).second)
-      text += labeled_line(shown.size() == 1 ? "why" : "",
-                           join(format_explanation(each), "\n              - "));
+  const std::vector<Explanation> shown = result.main_explanations();
+  for (const Explanation& each : shown)
+    text += labeled_line(&each == shown.data() ? "why" : "",
+                         join(format_explanation(each), "\n              - "));
   if (all.size() > shown.size()) text += labeled_line("", "and {} more", all.size() - shown.size());
   return text + note_lines(result.notes);
 }

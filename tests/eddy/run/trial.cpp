@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <span>
 
 namespace eddy {
 namespace {
@@ -93,7 +92,7 @@ void add_notes_on_trial(const Trial& trial, HistoryResult& results) {
       notes["rejected " + f] = fmt::format("no `{}` succeeded: the nodes rejected {} of {}", f,
                                            stats.rejected, stats.count());
   if (!results.passed() && trial.test.tolerance == CrashTolerance::durable &&
-      trial.test.options.has_fault(FaultSpec::kills))
+      trial.test.options.has_fault(FaultSpec::kills) && trial.test.spec->checker.stores_data())
     notes["weaker-tolerances"] =
         "if a crash may lose acknowledged data, pass --crash-tolerance survivors or none";
   if (!results.passed() && trial.traffic.server_messages == 0 && trial.test.nodes.size() > 1 &&
@@ -134,7 +133,10 @@ void note_idle_faults(const FaultKinds& faults, const FaultCounts& effective, No
 
 TrialResult check_trial(const Trial& trial) {
   const Test& test = trial.test;
-  const TrialFacts facts = {test.tolerance, trial.was_explored, check_nodes_and_messages(trial)};
+  TrialFacts facts = {test.tolerance, trial.was_explored, check_nodes_and_messages(trial),
+                      test.options.faults};
+  for (const auto& [fault, count] : count_effective_faults(trial))
+    std::erase(facts.idle_faults, fault);
   TrialResult result = {check_history(test.spec->checker, trial.history,
                                       {test.options.consistency_models}, test.options.strict,
                                       facts)};
@@ -168,6 +170,15 @@ std::string TrialResult::why() const {
   if (!error.empty()) return error.substr(0, error.find('\n'));
   if (explanations.empty()) return "";
   return format_explanation(explanations.front()).front();
+}
+
+std::vector<Explanation> TrialResult::main_explanations() const {
+  constexpr std::size_t max_kinds = 3;
+  std::vector<Explanation> shown;
+  for (const Explanation& each : explanations)
+    if (shown.size() < max_kinds && std::ranges::count(shown, each.kind, &Finding::kind) == 0)
+      shown.push_back(each);
+  return shown;
 }
 
 std::string TrialResult::signature() const {
@@ -218,11 +229,9 @@ double Trial::rate() const {
   return 1000 * invoked / glomers::to_ms(main_phase_duration);
 }
 
-std::set<std::int64_t> Trial::mentioned_ops(std::size_t explanation_count) const {
+std::set<std::int64_t> Trial::mentioned_ops(const std::vector<Explanation>& explanations) const {
   std::set<std::int64_t> indices;
-  for (const Explanation& each :
-       std::span(result.explanations)
-           .first(std::min(explanation_count, result.explanations.size())))
+  for (const Explanation& each : explanations)
     indices.insert(each.sentence.op_indices.begin(), each.sentence.op_indices.end());
   for (const auto& [invocation, completion] : completed_operations(history))
     if (indices.contains(invocation.index) || indices.contains(completion.index))

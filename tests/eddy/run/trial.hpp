@@ -29,6 +29,8 @@ struct TrialResult : HistoryResult {
   Status status() const;
   /// Returns one line: the error, or the first explanation.
   std::string why() const;
+  /// Returns those that the verdict shows: the first explanation of each of the first few kinds.
+  std::vector<Explanation> main_explanations() const;
   /// Identifies the first finding, or the node's failure, without the details that vary.
   std::string signature() const;
   /// Whether the other trial has the same verdict and the same signature.
@@ -66,8 +68,9 @@ struct Trial {
   double rate() const;
   /// Whether the machine was too busy to measure latencies.
   bool was_busy() const { return max_timer_delay >= 20ms; }
-  /// Returns the indices of the invocations and completions that the first explanations mention.
-  std::set<std::int64_t> mentioned_ops(std::size_t explanation_count = SIZE_MAX) const;
+  /// Returns the indices of the invocations and completions that the explanations mention.
+  std::set<std::int64_t> mentioned_ops(const std::vector<Explanation>& explanations) const;
+  std::set<std::int64_t> mentioned_ops() const { return mentioned_ops(result.explanations); }
 };
 
 std::vector<const Op*> main_invocations(const Trial& trial);
