@@ -103,7 +103,7 @@ RunCommand check_command(CLI::App& app) {
   const auto arguments = std::make_shared<CheckArguments>();
   arguments->test.workload = "";  // required, unless the test was saved
   app.add_option("FILE", arguments->file,
-                 "history.jsonl, Maelstrom's history.edn, or their directory\n"
+                 "history.jsonl, Maelstrom's history.edn, or their directory "
                  "(default: standard input). A saved test keeps its own options");
   add_switch(app, "--json", arguments->as_json, "print the checker's full result as JSON");
   add_test_options(app, arguments->test, {"--workload", "--strict", "--consistency-models"});

@@ -36,6 +36,7 @@ TestOptions explore_defaults() {
 std::string schedule_command(const ExploredTest& test, const Schedule& schedule) {
   TestOptions defaults = explore_defaults();
   defaults.time_limit_s = test.options.time_limit_s;  // printed as --window instead
+  defaults.consistency_models = {test.spec->default_model};
   return command_line(
       test.options, "explore", defaults,
       fmt::format("--window {} --long-fault {} --script {} --schedule {}",
@@ -116,6 +117,7 @@ RunCommand explore_command(CLI::App& app) {
   const auto arguments = std::make_shared<ExploreArguments>();
   TestOptions& options = arguments->options;
   options.workload = "";  // required
+  options.consistency_models.clear();
   app.allow_extras();
   add_test_options(app, options,
                    {"--workload", "--bin", "--simulate", "--lockstep", "--env", "--node-count",

@@ -44,13 +44,16 @@ OperationNumbers parse_ranges(const std::string& text) {
 }
 
 void add_cluster_options(CLI::App& app, TestOptions& test) {
-  app.option_defaults()->group("Cluster options");
+  app.option_defaults()->group("Main options");
+  add_text(app, "-w,--workload", "WORKLOAD", test.workload,
+           "the path of a custom workload, or one of " + join(workload_names(), ", "));
   add_text(app, "--bin", "PROGRAM", test.bin,
            "program to test (default in virtual time: this repository's solution)");
   add_switch(app, "--simulate", test.simulate, "run the nodes in virtual time, by tracing them");
   add_switch(app, "--lockstep", test.lockstep,
-             "faster virtual time, without tracing, for nodes that take their\ntime and random "
+             "faster virtual time, without tracing, for nodes that take their time and random "
              "numbers from the node library");
+  app.option_defaults()->group("Cluster options");
   const auto is_assignment = [](const std::string& text) {
     return contains(text, "=") && text[0] != '=' ? "" : "expected NAME=VALUE";
   };
@@ -69,8 +72,6 @@ void add_cluster_options(CLI::App& app, TestOptions& test) {
 
 void add_workload_options(CLI::App& app, TestOptions& test) {
   app.option_defaults()->group("Workload options");
-  add_text(app, "-w,--workload", "WORKLOAD", test.workload,
-           "the path of a custom workload, or one of\n" + join(workload_names(), ", "));
   add_text(app, "--concurrency", "N", test.concurrency,
            "number of clients, e.g. 4, or 2n for two per node");
   add_number(app, "--rate", "N", test.rate, "total operations per second");
@@ -111,15 +112,15 @@ void add_network_options(CLI::App& app, TestOptions& test) {
              "mean duration of a fault and of the gap between faults", 0.001, 1e6);
   add_switch(app, "--targeted", test.targeted,
              "aim short faults at active nodes, as `eddy fuzz` does");
-  add_number(app, "--p-loss", "P", test.p_loss, "probability that `loss` drops a message", 1e-6, 1);
+  add_number(app, "--p-loss", "P", test.p_loss, "probability that `loss` drops a message", 0, 1);
   add_number(app, "--p-duplicate", "P", test.p_duplicate,
-             "probability that `duplicate` repeats a message", 1e-6, 1);
+             "probability that `duplicate` repeats a message", 0, 1);
 }
 
 void add_checking_options(CLI::App& app, TestOptions& test) {
   app.option_defaults()->group("Checking options");
   add_enum<CrashTolerance>(app, "--crash-tolerance", crash_tolerance_names, test.crash_tolerance,
-                           "which data must survive crashes (default with crash-stop,\n"
+                           "which data must survive crashes (default with crash-stop, "
                            "and in fuzz with any crash: durable)");
   app.add_option("--availability", test.availability,
                  "minimum fraction of operations that must succeed, or `total`")
@@ -136,7 +137,10 @@ void add_checking_options(CLI::App& app, TestOptions& test) {
   add_switch(app, "--quiescent", test.quiescent,
              "require the nodes to stop sending within 60 s of the last operation");
   add_list(app, "--consistency-models", "MODEL", test.consistency_models,
-           "models that transactions must satisfy, e.g. read-committed")
+           test.consistency_models.empty()
+               ? "models that transactions must satisfy (default: read-committed for "
+                 "txn-rw-register, strict-serializable for txn-list-append)"
+               : "models that transactions must satisfy, e.g. read-committed")
       ->transform([](const std::string& name) { return canonical_model_name(trim(name)); })
       ->check(CLI::IsMember(consistency_model_names()).description(""));
 }
@@ -171,6 +175,12 @@ void note_idle_options(const CLI::App& app, TestOptions& test) {
   if (spec.checker.is_custom && test.crash_tolerance == CrashTolerance::durable)
     test.notes.push_back(
         "--crash-tolerance durable: only the custom workload's own checker can find lost data");
+  for (const std::string& word : app.remaining()) {
+    const std::string item = word.substr(0, word.find(','));
+    if (contains(fault_names(), item) || contains(consistency_model_names(), item))
+      test.notes.push_back(fmt::format(
+          "`{}` went to the node as an argument: separate the items of a list with commas", word));
+  }
   for (const std::string& word : test.node_arguments)
     if (word.starts_with("\u2013") || word.starts_with("\u2014"))  // as in Fly.io's command for 6c
       test.notes.push_back(fmt::format(
@@ -187,7 +197,7 @@ void add_test_options(CLI::App& app, TestOptions& test, const Strings& only) {
   add_network_options(app, test);
   add_checking_options(app, test);
   add_logging_options(app, test);
-  app.option_defaults()->group(group);
+  app.option_defaults()->group("Other options");  // the command's own follow those of the test
   for (CLI::Option* const option : app.get_options())
     if (!only.empty() && option->get_group() != group && !contains(only, option->get_name()))
       app.remove_option(option);
@@ -220,7 +230,14 @@ void note_unless(bool has_effect, const CLI::App& app, const std::string& name,
 
 Test finish_options(const CLI::App& app, TestOptions& options) {
   options.simulate |= options.lockstep;
+  if (options.consistency_models.empty())
+    options.consistency_models = {find_workload(options.workload).default_model};
   note_idle_options(app, options);
+  for (const auto& [fault, probability] : {std::pair(FaultKind::loss, options.p_loss),
+                                           std::pair(FaultKind::duplicate, options.p_duplicate)})
+    if (probability == 0 && std::erase(options.faults, fault) > 0)
+      options.notes.push_back(
+          fmt::format("--nemesis {0} does nothing with --p-{0} 0", fault_spec(fault).name));
   if (options.lockstep && options.has_fault(FaultSpec::loses_unsynced)) {
     const std::string why = "--nemesis power-failure, which has to trace the nodes' writes";
     require_usage(why_not_traced("").empty(), "this system cannot run " + why + ". Use kill");

@@ -28,6 +28,7 @@ void note_unless(bool has_effect, const CLI::App& app, const std::string& name,
                  const std::string& when, TestOptions& test);
 
 /// Resolves and validates the options that `app` has parsed, and notes those without an effect.
+/// Without a consistency model, the test gets its workload's default.
 Test finish_options(const CLI::App& app, TestOptions& options);
 
 /// Returns the words for the options that differ from the `defaults`.

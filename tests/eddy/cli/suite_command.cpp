@@ -138,7 +138,7 @@ std::vector<SuitePart> read_parts(const SuiteOptions& options) {
 
 /// Replaces this process with the test of a part, which saves its files in the directory `store`.
 int exec_part(const SuitePart& part, const SuiteOptions& options, const fs::path& store) {
-  Strings command = {executable_path(), "test", "--seed", "1", "--store", store};
+  Strings command = {executable_path(), "test", "--no-shrink", "--seed", "1", "--store", store};
   for (const std::string& word : changed_options(options.test)) command.push_back(word);
   if (!part.program.empty()) command.insert(command.end(), {"--bin", part.program});
   for (const std::string& word : split_words(part.options)) command.push_back(word);

@@ -173,8 +173,8 @@ int run_fuzz(const CLI::App& app, const std::shared_ptr<TestArguments>& argument
   options.simulate = options.strict = true;
   options.node_arguments = node_arguments;
   options.faults = expand_faults(arguments->faults, node_count);
-  if (options.consistency_models.empty())
-    options.consistency_models = {find_workload(options.workload).default_model};
+  for (const char* name : {"--strict", "--targeted", "--p-loss", "--p-duplicate"})
+    note_unless(false, app, name, "here: fuzz sets it for each test", options);
   if (!options.crash_tolerance && options.has_fault(FaultSpec::kills))
     options.crash_tolerance = CrashTolerance::durable;
   const Test base = finish_options(app, options);
@@ -217,14 +217,13 @@ RunCommand fuzz_command(CLI::App& app) {
   add_test_options(app, options,
                    {"--workload", "--bin", "--simulate", "--lockstep", "--env", "--crash-tolerance",
                     "--quiescent", "--message-budget", "--consistency-models"});
-  app.get_option("--consistency-models")
-      ->description(
-          "models that transactions must satisfy (default: read-committed\nfor txn-rw-register, "
-          "strict-serializable for txn-list-append)");
+  // These are hidden, and only get a note.
+  for (const char* name : {"--strict", "--targeted"}) app.add_flag(name)->group("");
+  for (const char* name : {"--p-loss", "--p-duplicate"}) app.add_option(name)->group("");
   Strings faults = fault_names();
   faults.insert(faults.begin(), "default");
   add_list(app, "--nemesis", "FAULT", arguments->faults,
-           "faults to inject; `default` stands for\n" + join(default_fuzz_faults, ","))
+           "faults to inject; `default` stands for " + join(default_fuzz_faults, ", "))
       ->check(CLI::IsMember(faults));
   add_number(app, "--time", "SECONDS", arguments->limits.time_s,
              "start no test after this time (no limit if only --seeds is given)", 0.001);
