@@ -135,6 +135,8 @@ void check_next(const std::string& what, const KafkaOperation& op, const KafkaMe
       skipped.push_back(slot->second.messages.front()->value);
     sentence.value = skipped.front();
     sentence += Sentence(" and skipped {}.", skipped);
+    if (const KafkaOperation* const sender = std::next(from)->second.messages.front()->sender)
+      sentence += mention(*sender->completion, "");
   } else {
     sentence += ", but offsets must increase.";
   }
