@@ -1,5 +1,5 @@
-// Correct nodes that use every freedom that their workloads allow. The argument names the workload.
-// No check of eddy may fail them, as long as no node crashes.
+// Correct nodes that use every freedom that their workloads allow. The argument names the workload,
+// or is `seq-kv`. No check of eddy may fail them, as long as no node crashes.
 
 #include <map>
 #include <memory>
@@ -193,11 +193,72 @@ void install_transactions(Node& node) {
   });
 }
 
+/// Serves one type of request from a single value in seq-kv, whose reads may be stale. `perform`
+/// changes that value and returns the reply.
+void serve_from_seq_kv(Node& node, const std::string& type,
+                       Json (*perform)(Json& state, const Json& request)) {
+  node.on(type, [=, &node](const Message& request) {
+    node.rpc("seq-kv", {{"type", "read"}, {"key", 0}}, [=, &node](const RpcResult& read) {
+      const bool is_new = read.failed_with(ErrorCode::key_does_not_exist);
+      const Json before = is_new ? Json::object() : read.get().at("value");
+      Json after = before;
+      Json reply = perform(after, request.body);
+      reply["type"] = type + "_ok";
+      if (after == before) return node.reply(request, reply);
+      after["version"] = before.value("version", 0) + 1;  // a duplicate of the cas must fail
+      const Json cas = {{"type", "cas"},
+                        {"key", 0},
+                        {"from", before},
+                        {"to", after},
+                        {"create_if_not_exists", true}};
+      node.rpc("seq-kv", cas, [=, &node](const RpcResult& result) {
+        if (!result.ok()) throw RpcError(ErrorCode::crash, "the outcome is unknown");
+        node.reply(request, reply);
+      });
+    });
+  });
+}
+
+/// Transactions and logs.
+void install_on_seq_kv(Node& node) {
+  serve_from_seq_kv(node, "txn", [](Json& state, const Json& request) {
+    Json txn = request.at("txn");
+    for (Json& op : txn) {
+      if (op[0] == "w") state[op[1].dump()] = op[2];
+      op[2] = state.value(op[1].dump(), Json());
+    }
+    return Json{{"txn", txn}};
+  });
+  serve_from_seq_kv(node, "send", [](Json& state, const Json& request) {
+    Json& log = state[request.at("key").get<std::string>()];
+    log.push_back(request.at("msg"));
+    return Json{{"offset", log.size() - 1}};
+  });
+  serve_from_seq_kv(node, "poll", [](Json& state, const Json& request) {
+    Json messages = Json::object();
+    for (const auto& [key, from] : request.at("offsets").items())
+      for (std::size_t i = from; state.contains(key) && i < state[key].size(); ++i)
+        messages[key].push_back({i, state[key][i]});
+    return Json{{"msgs", messages}};
+  });
+  serve_from_seq_kv(node, "commit_offsets", [](Json& state, const Json& request) {
+    state["committed"].update(request.at("offsets"));
+    return Json();
+  });
+  serve_from_seq_kv(node, "list_committed_offsets", [](Json& state, const Json&) {
+    return Json{{"offsets", state.value("committed", Json::object())}};
+  });
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::string workload = argc > 1 ? argv[1] : "";
   Node node;
+  if (workload == "seq-kv") {
+    install_on_seq_kv(node);
+    return node.run();
+  }
   serve(node, "echo", [](const Json& request, const Done& done) {
     done({{"echo", request.at("echo")}, {"msg_id", -1}});
   });

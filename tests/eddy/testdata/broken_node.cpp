@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "glomers/services.hpp"
 
@@ -108,7 +109,7 @@ class BrokenNode {
       return add_element(request, element);
     const auto delta = request.body.at("delta").get<std::int64_t>();
     if (!has("lost-update")) {
-      total_ += delta;
+      if (deltas_.insert(delta).second || !has("set-of-deltas")) total_ += delta;
       return node_.reply(request, {{"type", "add_ok"}});
     }
     glomers::lin_kv(node_).read_or<std::int64_t>(
@@ -153,8 +154,10 @@ class BrokenNode {
 
   void cas(const Message& request) {
     const Json& key = request.body.at("key");
+    if (has("cas-creates")) registers_.emplace(key, request.body.at("from"));
+    glomers::ensure(registers_.contains(key) || !has("cas-needs-key"), "the key exists");
     if (registers_.count(key) == 0) throw RpcError(ErrorCode::key_does_not_exist, "no such key");
-    const bool is_blind = has("blind-cas") && now_and_then();
+    const bool is_blind = has("cas-ignores-from") || (has("blind-cas") && now_and_then());
     if (!is_blind && registers_[key] != request.body.at("from"))
       throw RpcError(ErrorCode::precondition_failed, "another value is there");
     put(key, request.body.at("to"));
@@ -162,6 +165,7 @@ class BrokenNode {
   }
 
   void put(const Json& key, const Json& value) {
+    if (!written_.insert({key, value}).second && has("value-only-once")) return;
     former_[key] = registers_[key];
     registers_[key] = value;
   }
@@ -236,9 +240,11 @@ class BrokenNode {
   bool is_set_ = false;
   Json values_ = Json::array();
   std::int64_t total_ = 0;
+  std::set<std::int64_t> deltas_;
   std::map<std::string, std::map<std::int64_t, Json>> logs_;
   Json committed_ = Json::object();
   std::map<Json, Json> registers_;
+  std::set<std::pair<Json, Json>> written_;
   std::map<Json, Json> former_;  ///< what the registers held before
 };
 
@@ -259,6 +265,11 @@ const std::vector<std::string>& bug_names() {
                                                  "fractured-read",
                                                  "stale-value",
                                                  "blind-cas",
+                                                 "cas-ignores-from",
+                                                 "cas-creates",
+                                                 "cas-needs-key",
+                                                 "value-only-once",
+                                                 "set-of-deltas",
                                                  "lost-append",
                                                  "chatter",
                                                  "probes",

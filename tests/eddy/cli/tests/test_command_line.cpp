@@ -40,7 +40,10 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
   CommandLine eddy;
   const std::pair<std::string, const char*> cases[] = {
       {"", "no command given"},
-      {"tets -w echo", "tets"},
+      {"tets -w echo", "there is no command 'tets'"},
+      {"test -w echo --rate", "--rate needs a value"},
+      {"suite --jobs 1", "there is no option --jobs"},
+      {"report one two", "unexpected argument 'two'"},
       {"test", "lin-kv needs two clients"},
       {"test -w ecko --simulate", "ecko"},
       {"test -w ./bank.py --simulate", "no workload './bank.py' and no such file"},
@@ -56,7 +59,7 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
       {simulated + "-w echo --test-count 0", "not in range"},
       {simulated + "-w echo --store ''", "--store: must not be empty"},
       {simulated + "-w kafka --key-count 100000000", "not in range"},
-      {simulated + "-w echo --p-loss 0 --nemesis loss", "not in range"},
+      {simulated + "-w echo --p-loss 2 --nemesis loss", "not in range"},
       {simulated + "-w echo --env NAME", "NAME=VALUE"},
       {simulated + "-w echo --operations 5,5", "--operations"},
       {simulated + "-w echo --consistency-models PRAM", "PRAM"},
@@ -71,6 +74,9 @@ TEST_CASE("bad arguments have a status of their own, and are named") {
   CHECK(eddy.run("--help") == 0);
   CHECK(eddy.run("test --help") == 0);
   CHECK(contains(eddy.output(), "Network and fault options:"));
+  CHECK(eddy.output().find("--bin") < eddy.output().find("--test-count"));
+  CHECK_FALSE(contains(eddy.output(), "} ..."));
+  for (const std::string& line : split(eddy.output(), '\n')) CHECK(line.size() <= 100);
   CHECK(eddy.run("check --help") == 0);
   CHECK(contains(eddy.output(), "--consistency-models MODEL,..."));
   CHECK_FALSE(contains(eddy.output(), "--latency"));

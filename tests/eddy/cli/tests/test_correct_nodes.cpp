@@ -16,13 +16,20 @@ void check_correct_nodes(int seeds, int deviations) {
       fmt::format("fuzz --seed 1 --seeds {} --jobs 1 --no-shrink", 2 * seeds),
       fmt::format("explore --strict --deviations {}", deviations)};
   CommandLine eddy;
-  for (const char* workload :
-       {"echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"})
+  const std::pair<const char*, const char*> nodes[] = {{"echo", "echo"},
+                                                       {"unique-ids", "unique-ids"},
+                                                       {"broadcast", "broadcast"},
+                                                       {"g-counter", "g-counter"},
+                                                       {"kafka", "kafka"},
+                                                       {"kafka", "seq-kv"},
+                                                       {"txn-rw-register", "txn-rw-register"},
+                                                       {"txn-rw-register", "seq-kv"}};
+  for (const auto& [workload, node] : nodes)
     for (const std::string& command : commands) {
       const std::string arguments = fmt::format(
-          "{0} --lockstep -w {1} --consistency-models read-committed --bin "
-          "build/tests/eddy/awkward_node -- {1}",
-          command, workload);
+          "{} --lockstep -w {} --consistency-models read-committed --bin "
+          "build/tests/eddy/awkward_node -- {}",
+          command, workload, node);
       const int status = eddy.run(arguments);
       INFO(arguments << '\n' << eddy.output());
       CHECK(status == 0);
@@ -31,6 +38,16 @@ void check_correct_nodes(int seeds, int deviations) {
 
 TEST_CASE("the most awkward correct nodes pass every command") {
   check_correct_nodes(/*seeds=*/2, /*deviations=*/1);
+}
+
+TEST_CASE("stale reads of seq-kv are not a disagreement") {
+  CommandLine eddy;
+  const int status = eddy.run(
+      "test --strict --lockstep --seed 1 --seeds 30 --jobs 1 --no-shrink -w txn-rw-register "
+      "--consistency-models read-committed --node-count 3 --key-count 1 --time-limit 3 --bin "
+      "build/tests/eddy/awkward_node -- seq-kv");
+  INFO(eddy.output());
+  CHECK(status == 0);
 }
 
 TEST_CASE("many empty polls in a row do not end a log") {

@@ -5,49 +5,12 @@
 
 #include "tests/catch.hpp"
 #include "tests/eddy/check/history.hpp"
-#include "tests/eddy/cli/tests/test_command_line_runner.hpp"
+#include "tests/eddy/cli/tests/test_verdict_runner.hpp"
 #include "tests/eddy/cluster/tests/test_process_lives.hpp"
 #include "tests/eddy/cluster/tests/test_tracing.hpp"
 
 using namespace eddy;
 using namespace std::string_literals;
-
-namespace {
-
-const std::string simulate_seed_1 = "test --simulate --seed 1 ";
-const std::string lockstep_seed_1 = "test --lockstep --seed 1 ";
-const std::string fuzz_seed_1 = "fuzz --jobs 1 --seed 1 ";
-
-std::string bin(const std::string& program) {
-  return " --bin testdata/verdicts/" + program + ' ';
-}
-
-class VerdictRunner : public CommandLine {
- public:
-  /// Runs eddy, and checks its exit status.
-  void expect(int status, const std::string& arguments) {
-    const int actual = run(arguments);
-    INFO(arguments << '\n' << output());
-    CHECK(actual == status);
-  }
-
-  /// Checks that the first line with this label contains the text.
-  void expect_line(const std::string& label, const std::string& text) const {
-    INFO(output());
-    const Strings lines = split(output(), '\n');
-    const auto has_label = [&](const std::string& line) { return line.starts_with(label + "  "); };
-    const auto line = std::ranges::find_if(lines, has_label);
-    CAPTURE(label, text);
-    CHECK((line != lines.end() && contains(*line, text)));
-  }
-
-  void expect_output(const std::string& text) const {
-    INFO(text << " is not in:\n" << output());
-    CHECK(contains(output(), text));
-  }
-};
-
-}  // namespace
 
 TEST_CASE("every command gives a node the same verdict, for the same reason") {
   struct Node {
@@ -172,6 +135,8 @@ TEST_CASE("a value that the naive broadcast loses shrinks to one operation") {
         1, "fuzz --lockstep --jobs 1 -w broadcast --bin build/broadcast/naive_broadcast --seed "s +
                seed);
     eddy.expect_line("failed", ", and was lost");  // only the messages show that
+    eddy.expect_line("faults", "required: partition");
+    CHECK_FALSE(contains(eddy.output(), "never inject"));
     const Strings lines = split(eddy.text_of("store/latest/smallest/history.jsonl"), '\n');
     CHECK(std::ranges::count_if(lines, [](const std::string& line) {
             return contains(line, "invoke") && !contains(line, "final");
@@ -399,6 +364,12 @@ TEST_CASE("a node that fails to start, or dies, is described by what it read, se
   eddy.expect_line("error", "buffer is full (its last input had a body of ");
   eddy.expect(1, test + "-w unique-ids" + bin("echo_slips.py") + "thread_dies");
   eddy.expect_output("n0 logged: KeyError: 'neighbours'");
+  eddy.expect(0, echo + "noisy");
+  eddy.expect_output("queue.Empty (echo_slips.py, line 10, in <lambda>)");
+  eddy.expect(255, echo + "dies_slowly --concurrency 4");
+  const History history = read_history(eddy.text_of("store/latest/history.jsonl"));
+  REQUIRE(history.size() > 1);
+  eddy.expect_output("the last message that it read, from " + history[0].client);
   eddy.expect(255, lockstep_seed_1 + "--no-shrink -w broadcast --bin build/echo/echo");
   eddy.expect_line("error", "it replied to `topology` with");
 }
