@@ -165,7 +165,7 @@ class BrokenNode {
   }
 
   void put(const Json& key, const Json& value) {
-    if (!written_.insert({key, value}).second && has("value-only-once")) return;
+    if (!written_.emplace(key, value).second && has("value-only-once")) return;
     former_[key] = registers_[key];
     registers_[key] = value;
   }

@@ -88,8 +88,8 @@ class LinKvGenerator {
 /// has diverged. Here each value is written once, and nearly every change is a cas from the last
 /// value seen. A replica that misses one link of this chain stays wrong until a client reads it.
 ///
-/// A chain has no cas that must fail and no value that recurs, so every fourth operation is one of
-/// Maelstrom's, on a separate key. That key is replaced often, so that it is often missing.
+/// In a chain, no value recurs and no cas finds its key missing. Every fourth operation is
+/// therefore one of Maelstrom's, on a separate key that is often replaced.
 class StrictKvGenerator {
  public:
   explicit StrictKvGenerator(const WorkloadOptions& options) {
@@ -116,7 +116,9 @@ class StrictKvGenerator {
     // Only odd keys get blind writes, which expose a write that is applied twice.
     const bool is_blind = kind == 4 && active % 2 == 1 && key.can_write();
     if (key.value.is_null() || is_blind) return kv_operation("write", active, value);
-    return kv_operation("cas", active, Json::array({key.value, value}));
+    const bool must_fail = kind == 5 && active % 2 == 1;
+    return kv_operation("cas", active,
+                        Json::array({must_fail ? Json(value + 1'000'000) : key.value, value}));
   }
 
   void observe(const Op& op) {

@@ -51,11 +51,13 @@ TEST_CASE("a value that arrives after the final read is late, not lost") {
   NEEDS_TRACING();
   VerdictRunner eddy;
   const std::string test = simulate_seed_1 +
-                           "--strict --no-shrink --node-count 1 --rate 20 --time-limit 1" +
+                           "--strict --no-shrink --node-count 2 --rate 20 --time-limit 1" +
                            bin("slow_to_show.py");
   eddy.expect(1, test + "-w broadcast");
   eddy.expect_line("why", "  late");
-  eddy.expect_line("why", "n0 returned it at 21.0");
+  eddy.expect_line("why", " returned it at 21.0");
+  eddy.expect(1, test + "counter -w g-counter");
+  eddy.expect_line("why", " returned it at 21.0");
 }
 
 TEST_CASE("a fault that the user left out is neither added nor called harmless") {

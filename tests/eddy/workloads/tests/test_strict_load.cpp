@@ -52,12 +52,13 @@ TEST_CASE("strict lin-kv writes unique values, mostly in chains of cas") {
     const Json& value = invocation.value;
     if (i % 4 == 3) continue;  // one of Maelstrom's
     ++counts[invocation.f];
-    if (invocation.f == "cas") REQUIRE(value[1][0] == before.at(value[0]));
+    if (invocation.f == "cas") counts["link"] += value[1][0] == before.at(value[0]);
     if (invocation.f != "read") REQUIRE(values.insert(load.registers[value[0]]).second);
   }
   CHECK(counts["read"] > 150);
   CHECK(counts["write"] > 5);
-  CHECK(counts["cas"] > 4 * counts["write"]);
+  CHECK(counts["link"] > 4 * counts["write"]);
+  CHECK(counts["cas"] > counts["link"]);
 }
 
 TEST_CASE("strict lin-kv limits the uncertain writes of a key, and reads all keys at the end") {
