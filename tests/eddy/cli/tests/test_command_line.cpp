@@ -320,7 +320,7 @@ TEST_CASE("many seeds can be run, even if each of them ends the process") {
   CHECK(eddy.run(simulated + "-w echo --rate 50 --seeds 6 --keep-going -- --bug exit") == 1);
   CHECK(contains(eddy.output(), " 0 passed, 0 inconclusive, 6 failed"));
   CHECK(contains(eddy.output(), "seed 6: node n0 exited with status 3"));
-  CHECK(contains(eddy.output(), R"(that it received, from c1: {"echo":)"));
+  CHECK(contains(eddy.output(), R"(that it read, from c1: {"echo":)"));
   CHECK(eddy.run(simulated + "-w echo --rate 50 --no-shrink -- --bug wrong-echo") == 1);
   CHECK_FALSE(contains(eddy.output(), "smallest"));
 }

@@ -121,7 +121,7 @@ TEST_CASE("a suite leaves shrinking to the command that repeats a part") {
   VerdictRunner eddy;
   eddy.write("table", "part | -w echo --bin broken_node -- --bug wrong-echo");
   eddy.expect(1, "suite --lockstep table");
-  const std::string output = eddy.text_of("store/suite/latest/part/output.txt");
+  const std::string output = eddy.text_of("store/latest/part/output.txt");
   CHECK(contains(output, "\nagain "));
   CHECK_FALSE(contains(output, "smallest"));
 }

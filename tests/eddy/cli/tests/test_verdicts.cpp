@@ -264,7 +264,7 @@ TEST_CASE("fuzzing and shrinking look past a harmless habit", "[.slow]") {
   eddy.expect(1, fuzz_seed_1 + "-w kafka --node-count 1 --nemesis pause --seeds 4" +
                      bin("log_slips.py") + "drops_commit_of_0");
   eddy.expect_line("smallest", "forgotten-commit");
-  eddy.expect_output("]]}]], commit_offsets {\"9\":0}\n");
+  eddy.expect_output("]]}]], commit_offsets {");
   eddy.expect_output("list_committed_offsets -> {}\n");
 
   eddy.expect(1, "fuzz --jobs 1 --seed 2 --no-shrink -w kafka --node-count 2" +

@@ -163,7 +163,7 @@ TEST_CASE("seq-kv is blamed for a low counter only if it returned an old value")
   CHECK(cause_if_read(2) == "it is");
 }
 
-TEST_CASE("the failure of a node that died names the last message that it received") {
+TEST_CASE("the failure of a node that died names the last message that it read") {
   MessageLog log;
   log_message(log, {"c1", "n0", {{"type", "send"}}}, 1s);
   log_message(log, {"c2", "n0", {{"type", "poll"}}}, 2s);
@@ -174,7 +174,7 @@ TEST_CASE("the failure of a node that died names the last message that it receiv
   results.node_failure = NodeFailure("n0", "exited", FailureKind::death);
   results.explanations.push_back({{"node failure", about({}, {"n0"})}, "error"});
   trial.result = diagnose(trial, log);
-  CHECK(contains(results.error, R"(received, from c2: {"type":"poll"})"));
+  CHECK(contains(results.error, R"(read, from c2: {"type":"poll"})"));
 }
 
 TEST_CASE("a timeline counts heartbeats, and its excerpt has the messages of a named operation") {

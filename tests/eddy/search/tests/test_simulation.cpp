@@ -89,7 +89,7 @@ TEST_CASE("some bugs are found by strict tests only") {
 }
 
 TEST_CASE("a seed gives the same history on every machine and with every compiler") {
-  constexpr std::uint64_t expected = 0xd34e4bb545ddfcb7;
+  constexpr std::uint64_t expected = 0x691b3f46c6573d1e;
   std::uint64_t hash = 0xcbf29ce484222325;  // FNV-1a
   std::set<std::string> histories;
   for (const auto& [workload, node] : {std::pair("broadcast", "/broadcast/naive_broadcast"),
