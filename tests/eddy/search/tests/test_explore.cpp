@@ -62,7 +62,8 @@ std::set<std::string> links_used(const std::string& schedule_text) {
   DriverLog log;
   hooks.driver = make_driver(test, schedule, log);
   hooks.on_network_event = [&](const NetworkEvent& event) {
-    const auto& [src, dest, body, id] = event.message;
+    const std::string& src = event.message.src;
+    const std::string& dest = event.message.dest;
     if (event.kind == NetworkEvent::Kind::received && event.time < 1s && src[0] == 'n' &&
         dest[0] == 'n')
       links.insert(src + " to " + dest);
