@@ -59,8 +59,10 @@ TEST_CASE("a broadcast value must be everywhere after 2 s, and after 5 s in a pa
   CHECK(stale(cut(n0_is_cut_off), 30'000, none) == 0);
   CHECK(stale(cut(n0_is_cut_off), 30'000, none, 15) == 1);  // from n0 itself
   const Links detour = {{"n0", "n1"}, {"n1", "n0"}};
-  CHECK(stale(cut(detour), 5900, none) == 0);
-  CHECK(stale(cut(detour), 6000, none) == 1);
+  CHECK(stale(cut(detour), 5900, none, 2) == 0);
+  CHECK(stale(cut(detour), 6000, none, 2) == 1);
+  CHECK(stale(cut(detour), 9900, none) == 0);  // n2 must relay it
+  CHECK(stale(cut(detour), 10'000, none) == 1);
 }
 
 TEST_CASE("the time counts from the last change of the links") {

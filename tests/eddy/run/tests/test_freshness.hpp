@@ -15,11 +15,14 @@ struct NetworkInfo {
   Time latency{0};  ///< the mean latency of a message
 };
 
+using Hops = std::map<std::string, int>;  ///< the length of the shortest path to each node
+
 /// Collects reads that missed a write although the network could have delivered it long before.
 class StaleReads {
  public:
   /// A write must become visible within `limit` during a partition, and within `healthy_limit`
-  /// otherwise, plus 20 mean latencies. Only links that work in both directions count.
+  /// otherwise, plus 20 mean latencies. Only links that work in both directions count. If
+  /// the writer is known, each node that must relay the write adds 4 s.
   StaleReads(const History& history, const NetworkInfo& network, Time limit, Time healthy_limit);
 
   /// Whether the read (an invocation) had to see a write that `node` acknowledged at `written_ns`.
@@ -35,22 +38,23 @@ class StaleReads {
   /// A period in which no link changes.
   struct Period {
     Time limit;
-    std::map<std::string, std::set<std::string>> reached;  ///< the nodes that each node can reach
+    std::map<std::string, Hops> reached;  ///< from each node
   };
 
   std::map<std::int64_t, Period> periods_;  ///< by start time
 };
 
 /// Returns the nodes that `start` can reach over links that work in both directions.
-inline std::set<std::string> reachable(const std::string& start, const Strings& nodes,
-                                       const Cut& cut) {
-  std::set<std::string> reached = {start};
-  for (Strings next = {start}; !next.empty();) {
-    const std::string from = next.back();
-    next.pop_back();
-    for (const std::string& to : nodes)
-      if (!cut.contains({from, to}) && !cut.contains({to, from}) && reached.insert(to).second)
-        next.push_back(to);
+inline Hops reachable(const std::string& start, const Strings& nodes, const Cut& cut) {
+  Hops reached = {{start, 0}};
+  Strings queue = {start};
+  for (std::size_t i = 0; i < queue.size(); ++i) {
+    const std::string from = queue[i];
+    for (const std::string& to : nodes) {
+      if (cut.contains({from, to}) || cut.contains({to, from}) || reached.contains(to)) continue;
+      reached[to] = reached[from] + 1;
+      queue.push_back(to);
+    }
   }
   return reached;
 }
@@ -74,8 +78,11 @@ inline bool StaleReads::must_see(const Op& read, std::int64_t written_ns,
                                  const std::string& node) const {
   const auto& [start_ns, period] = *std::prev(periods_.upper_bound(read.time_ns));
   if (std::max(written_ns, start_ns) > read.time_ns - period.limit.count()) return false;
-  if (!node.empty()) return period.reached.at(node).contains(read.node);
-  return period.reached.begin()->second.size() == period.reached.size();
+  if (node.empty()) return period.reached.begin()->second.size() == period.reached.size();
+  const Hops& hops = period.reached.at(node);
+  if (!hops.contains(read.node)) return false;
+  const Time limit = period.limit + (hops.at(read.node) - 1) * 4s;
+  return std::max(written_ns, start_ns) <= read.time_ns - limit.count();
 }
 
 inline void StaleReads::add(const Op& read, const Sentence& what) {
