@@ -54,8 +54,8 @@ def bench_nodes(build, directory):
 
     for size in (1, 100):
         batches = lines(f"batches-{size}", (
-            ("n1", {"type": "replicate", "from": 1, "seq": first // size + 1, "ack": 0, "at": 0,
-                    "logs": [] if first else [1], "entries": [[0, first + 1, *range(first, first + size)]]})
+            ("n1", {"type": "replicate", "kind": "increment", "from": 1, "base": first and first + 1,
+                    "size": first + size + 1, "runs": [[1, first, *range(first, first + size)]]})
             for first in range(0, count, size)))
         row(f"an entry of the engine, in batches of {size}", us_each("broadcast/broadcast", batches, count), "us")
 

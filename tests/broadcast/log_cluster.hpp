@@ -21,12 +21,12 @@ class LogNode {
   /// Receives each value that a node holds.
   using OnValue = std::function<void(const std::string& node, const Json& value)>;
 
-  LogNode(Node& node, Time latency_budget, OnValue on_value)
+  LogNode(Node& node, Time interval, OnValue on_value)
       : node_(node),
         on_value_(std::move(on_value)),
         broadcast_(node,
                    {.deliver = [this](const CausalBroadcast::Entry& entry) { deliver(entry); },
-                    .latency_budget = latency_budget}) {
+                    .interval = interval}) {
     node.on("append", [this, &node](const Message& request) {
       broadcast_.append({{"value", request.body.at("value")}, {"after", lengths_}});
       node.reply(request, {{"type", "append_ok"}});
@@ -59,12 +59,12 @@ class LogNode {
 
 class LogCluster : public TestCluster {
  public:
-  LogCluster(std::size_t node_count, std::uint64_t seed = 1, Time latency_budget = 500ms)
+  LogCluster(std::size_t node_count, std::uint64_t seed = 1, Time interval = 250ms)
       : TestCluster(
             node_count,
-            [this, latency_budget](Node& node) {
+            [this, interval](Node& node) {
               const auto on_value = [this](const auto& id, const auto& v) { held_[id].insert(v); };
-              Host(node).keep(std::make_shared<LogNode>(node, latency_budget, on_value));
+              Host(node).keep(std::make_shared<LogNode>(node, interval, on_value));
             },
             seed) {
     run_for(10s);

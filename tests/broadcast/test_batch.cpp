@@ -8,9 +8,8 @@ using namespace glomers;
 namespace {
 
 /// The hub's first batch, with its first entry.
-const Json good_batch = {
-    {"type", "replicate"},      {"from", 6},  {"seq", 1},  {"ack", 0},       {"logs", {6}},
-    {"entries", {{0, 1, "x"}}}, {"at", 1000}, {"echo", 5}, {"send_in", 100}, {"unreached", {2}}};
+const Json good_batch = {{"type", "replicate"}, {"kind", "increment"}, {"from", 6},
+                         {"base", 0},           {"size", 2},           {"runs", {{6, 0, "x"}}}};
 
 Json batch_with(const Json& changes) {
   Json batch = good_batch;
@@ -46,9 +45,9 @@ struct Follower : FollowerState, TestNode {
     init("n1", {"n0", "n1", "n2"});
   }
 
-  /// Runs the timers that are due, and returns the last message to the hub.
+  /// Waits for the next flush, and returns the last message to the hub.
   Json last_sent() {
-    advance(0s);
+    advance(100ms);
     const std::vector<Message> sent = take_sent_to("n0");
     return sent.empty() ? Json() : sent.back().body;
   }
@@ -56,27 +55,30 @@ struct Follower : FollowerState, TestNode {
 
 }  // namespace
 
-TEST_CASE("a malformed batch changes nothing, and the error says why") {
+TEST_CASE("a malformed batch changes nothing, and the error names the field") {
   const std::pair<Json, std::string> cases[] = {
-      {{{"from", "x"}}, "field 'from' must be a 64-bit integer"},
-      {{{"seq", -1}}, "field 'seq' must be from 0 to 2^53 - 1"},
-      {{{"at", nullptr}}, "field 'at' must be a 64-bit integer"},
-      {{{"versions", {{6}}}}, "field 'versions' must consist of pairs"},
-      {{{"logs", {-1}}}, "field 'logs' must be from 0"},
-      {{{"entries", {{0, 1, "x"}, {1, 1, "z"}}}}, "field 'entries' refers to an unknown log"},
-      {{{"entries", {{0, 1, "x"}, {0, 2}}}}, "field 'entries' has a run without entries"},
-      {{{"entries", {{0, "1", "x"}}}}, "field 'entries' must be a 64-bit integer"},
-      {{{"entries", {{0, -1, "x"}}}}, "field 'entries' must be from 0"},
-      {{{"entries", {{0, 1, "x", 7}}}}, "field 'value' must not be a number"}};
+      {{{"kind", "x"}}, "kind"},
+      {{{"kind", 1}}, "kind"},
+      {{{"from", "x"}}, "from"},
+      {{{"base", -1}}, "base"},
+      {{{"size", nullptr}}, "size"},
+      {{{"hub", 1}}, "hub"},
+      {{{"strangers", {"n2"}}}, "strangers"},
+      {{{"gap", {{"epoch", 0}, {"versions", {{6}}}}}}, "versions"},
+      {{{"runs", {{6, 0, "x"}, {7}}}}, "runs"},
+      {{{"runs", {{-1, 0, "x"}}}}, "runs"},
+      {{{"runs", {{6, -1, "x"}}}}, "runs"},
+      {{{"runs", {{6, (std::int64_t{1} << 53) - 1, "x"}}}}, "runs"},
+      {{{"runs", {{6, 0, "x", 7}}}}, "value"}};
   Follower t;
-  for (auto [changes, problem] : cases) {
-    changes["probe"] = true;
+  for (const auto& [changes, field] : cases) {
+    INFO(changes);
     const Json reply = t.request(batch_with(changes), "n0");
     REQUIRE(error_code(reply) == ErrorCode::malformed_request);
-    CHECK_THAT(reply.at("text").get<std::string>(), ContainsSubstring(problem));
-    CHECK(t.values.empty());
-    CHECK(t.last_sent().at("type") == "error");  // the probe is not answered
+    CHECK_THAT(reply.at("text").get<std::string>(), ContainsSubstring(field));
   }
+  CHECK(t.values.empty());
+  CHECK(!t.last_sent().contains("to"));
   CHECK(error_code(t.request(good_batch, "c1")) == ErrorCode::not_supported);
   CHECK(t.request(good_batch, "n0").is_null());
   CHECK(t.values == std::vector<Json>{"x"});
@@ -85,17 +87,17 @@ TEST_CASE("a malformed batch changes nothing, and the error says why") {
 TEST_CASE("no number in a batch can break a node") {
   const Json numbers[] = {INT64_MIN, -1,         0,    1, (std::int64_t{1} << 53) - 1,
                           INT64_MAX, UINT64_MAX, 1e300};
-  for (const std::string pointer : {"/from", "/seq", "/ack", "/logs/0", "/entries/0/1", "/at",
-                                    "/echo", "/waited", "/send_in", "/unreached/0", "/answers"})
+  for (const std::string pointer :
+       {"/from", "/to", "/epoch", "/base", "/size", "/runs/0/0", "/runs/0/1", "/gap/epoch",
+        "/gap/versions/0/1", "/hub", "/strangers/0"})
     for (const Json& first : numbers)
       for (const Json& second : numbers) {
         INFO(pointer << " is " << first << ", and the next batch's " << second);
         Follower t;
-        Json batch = batch_with({{"catch_up", true}, {"versions", Json::array()}});
+        Json batch = batch_with({{"gap", {{"epoch", 0}, {"versions", {{6, 0}}}}}});
         for (const Json& number : {first, second}) {
           batch[Json::json_pointer(pointer)] = number;
           t.deliver("n0", batch);
-          batch["seq"] = 2;
         }
         t.ask({{"type", "append"}});
         t.advance(2s);
@@ -103,61 +105,86 @@ TEST_CASE("no number in a batch can break a node") {
       }
 }
 
-TEST_CASE("no peer can hold more of a node's log than there is") {
+TEST_CASE("no peer can extend a node's own log") {
   Follower t;
   t.ask({{"type", "append"}});
-  const causal_broadcast::LogId own_log = t.last_entry.log;
-  for (const Json& claim : {Json({{"versions", {{own_log, 2}}}}),
-                            Json({{"logs", {own_log}}, {"entries", {{0, 1, "y", "z"}}}})})
-    CHECK(t.request(batch_with(claim), "n0").at("text") ==
-          "refers to an entry that this node never wrote");
+  CHECK(t.request(batch_with({{"runs", {{t.last_entry.log, 0, "y"}}}}), "n0").is_null());
+  CHECK(t.request(batch_with({{"runs", {{t.last_entry.log, 1, "z"}}}}), "n0").at("text") ==
+        "field 'runs' has an entry that this node never wrote");
   CHECK(t.values == std::vector<Json>{"y"});
 }
 
-TEST_CASE("a duplicate batch changes nothing") {
+TEST_CASE("empty fields are left out of a batch") {
   Follower t;
-  t.deliver("n0", good_batch);
-  t.deliver("n0", good_batch);
-  CHECK(t.values == std::vector<Json>{"x"});
+  t.ask({{"type", "append"}});
+  t.advance(1s);
+  CHECK(t.last_sent() == Json({{"type", "replicate"},
+                               {"kind", "probe"},
+                               {"from", t.last_entry.log},
+                               {"base", 2},
+                               {"size", 2}}));
 }
 
-TEST_CASE("a batch after a gap is not applied, and the reply says what the node holds") {
+TEST_CASE("a node reports a gap at once, and logs the catch-up") {
   Follower t;
   t.deliver("n0", good_batch);
-  t.deliver("n0", batch_with({{"seq", 3}, {"entries", {{0, 3, "z"}}}}));
+  const Json own_log = t.last_sent().at("from");
+  t.deliver("n0", batch_with({{"epoch", 7}, {"base", 3}, {"size", 4}, {"runs", {{6, 2, "z"}}}}));
   CHECK(t.values == std::vector<Json>{"x"});
-  const Json reply = t.last_sent();
-  CHECK(reply.at("ack") == 1);
-  CHECK(reply.at("answers") == 3);
-  CHECK(reply.at("versions").at(0) == Json({6, 1}));
-  t.deliver("n0", batch_with({{"seq", 4}, {"catch_up", true}, {"entries", {{0, 2, "y", "z"}}}}));
+  CHECK(t.last_sent().at("gap") == Json({{"epoch", 7}, {"versions", {{6, 1}, {own_log, 0}}}}));
+
+  for (int copy = 0; copy < 2; ++copy)
+    t.deliver("n0", batch_with({{"kind", "catch_up"}, {"size", 4}, {"runs", {{6, 1, "y", "z"}}}}));
   CHECK(t.values == std::vector<Json>{"x", "y", "z"});
-  CHECK(t.last_sent().at("ack") == 4);
+  REQUIRE(t.log_lines().size() == 1);
+  CHECK_THAT(t.log_lines()[0], ContainsSubstring("caught up with n0; entries: 2"));
 }
 
-TEST_CASE("a batch for an earlier process of this node is not applied") {
+TEST_CASE("a batch names the incarnation that it is for") {
   Follower t;
   t.deliver("n0", batch_with({{"to", 5}}));
   CHECK(t.values.empty());
-  CHECK(t.last_sent().contains("versions"));
-  t.advance(1s);
-  CHECK(t.last_sent().contains("probe"));  // in case that reply was lost
+  CHECK(t.last_sent().at("to") == 6);
+}
+
+TEST_CASE("a stranger gets no entries until it asks for them") {
+  Follower t;
+  t.deliver("n0", batch_with({{"strangers", {2}}}));
+  t.advance(1500ms);
+  const Json probe = t.take_sent_to("n2").at(0).body;
+  CHECK(probe.at("kind") == "probe");
+  CHECK(!probe.contains("runs"));
 }
 
 TEST_CASE("if `deliver` throws, no entry is skipped, and the error is not definite") {
   Follower t;
   t.throws = true;
-  t.deliver("n0", batch_with({{"entries", {{0, 1, "x", "z"}}}}));
+  t.deliver("n0", batch_with({{"size", 3}, {"runs", {{6, 0, "x", "z"}}}}));
   CHECK(error_code(t.request({{"type", "append"}})) == ErrorCode::crash);
   CHECK(t.values == std::vector<Json>{"x", "z", "y"});
 }
 
 TEST_CASE("each entry is sent once, and an erased one is not sent") {
   Follower t;
+  t.broadcast->erase({6, 1});  // before the node is ready
   t.ask({{"type", "append"}});
-  CHECK(t.last_sent().at("entries") == Json({{0, 1, "y"}}));
+  const auto log = t.last_entry.log;
+  CHECK(t.last_sent().at("runs") == Json({{log, 0, "y"}}));
   for (int i = 0; i < 3; ++i) t.ask({{"type", "append"}});
-  t.broadcast->erase({t.last_entry.log, 3});
-  t.advance(500ms);
-  CHECK(t.last_sent().at("entries") == Json({{0, 2, "y"}, {0, 4, "y"}}));
+  t.broadcast->erase({log, 3});
+  CHECK(t.last_sent().at("runs") == Json({{log, 1, "y"}, {log, 3, "y"}}));
+}
+
+TEST_CASE("the entries that one handler appends travel together") {
+  TestNode t;
+  CausalBroadcast broadcast(t.node(), {.deliver = [](const auto&) {}});
+  t.node().on("append", [&](const Message&) {
+    broadcast.append("x");
+    broadcast.append("y");
+  });
+  t.init("n1", {"n0", "n1"});
+  t.ask({{"type", "append"}});
+  t.advance(0s);
+  const Json batch = t.take_sent_to("n0").at(0).body;
+  CHECK(batch.at("runs") == Json({{batch.at("from"), 0, "x", "y"}}));
 }

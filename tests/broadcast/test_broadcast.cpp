@@ -68,14 +68,67 @@ TEST_CASE("values reach the other side of a partition once it heals") {
   for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1, 2}));
 }
 
-TEST_CASE("more time takes fewer messages") {
-  const auto messages = [](Time latency_budget) {
-    TestCluster c(5, install<Broadcast>(latency_budget));
+TEST_CASE("a longer interval takes fewer messages") {
+  const auto messages = [](Time interval) {
+    TestCluster c(5, install<Broadcast>(interval));
     for (int i = 0; i < 500; ++i) {
       c.request(c.ids()[static_cast<std::size_t>(i) % 5], broadcast(i));
       c.run_for(10ms);
     }
     return c.message_count();
   };
-  CHECK(messages(1800ms) * 2 < messages(400ms));
+  CHECK(messages(1300ms) * 2 < messages(250ms));
+}
+
+TEST_CASE("a node answers every request at once, even if it is cut off") {
+  TestCluster c(3, install<Broadcast>());
+  c.isolate("n1");
+  CHECK(c.reply_to(c.ask("n1", broadcast(1))) == Json({{"type", "broadcast_ok"}}));
+  CHECK(c.reply_to(c.ask("n1", {{"type", "read"}})).at("messages") == Json({1}));
+}
+
+TEST_CASE("a value on a running node reaches every connected node, even a restarted one") {
+  TestCluster c(4, install<Broadcast>());
+  c.request("n0", broadcast(1));
+  c.run_for(30s);
+  c.cut("n0", "n2");
+  c.cut("n0", "n3");
+  c.cut("n1", "n2");
+  c.disturb_links(20ms, GENERATE(0.0, 0.1));
+  c.restart("n2");
+  c.restart("n3");
+  c.run_for(60s);
+  for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1}));
+}
+
+TEST_CASE("once all nodes have all values, the cluster falls silent") {
+  TestCluster c(3, install<Broadcast>());
+  c.request("n1", broadcast(1));
+  c.run_for(5s);
+  const auto messages = c.message_count();
+  c.request("n2", broadcast(1));
+  c.run_for(10min);
+  CHECK(c.message_count() == messages);
+}
+
+TEST_CASE("an acknowledged value is lost if every node that has it crashes") {
+  TestCluster c(2, install<Broadcast>());
+  c.request("n1", broadcast(1));
+  c.run_for(5s);
+  c.isolate("n1");
+  c.request("n1", broadcast(2));
+  c.run_for(5s);
+  c.restart("n1");
+  c.heal();
+  c.run_for(10s);
+  for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1}));
+}
+
+TEST_CASE("a value may take up to 1 MiB") {
+  TestCluster c(2, install<Broadcast>());
+  CHECK(!error_code(c.request("n0", broadcast(std::string((1 << 20) - 100, 'x')))));
+  CHECK(error_code(c.request("n0", broadcast(std::string(1 << 20, 'x')))) ==
+        ErrorCode::malformed_request);
+  c.run_for(1s);
+  CHECK(read(c, "n1").size() == 1);
 }

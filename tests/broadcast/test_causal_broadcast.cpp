@@ -38,7 +38,76 @@ bool is_path(const Links& cuts, std::size_t n, std::size_t from, std::size_t to)
   return std::count(reached.begin(), reached.end(), to) > 0;
 }
 
+/// Cuts the links and restarts the nodes whose bits are set. Then connected nodes must agree, and
+/// once the links have healed, all must agree and fall silent.
+void check_graph(std::size_t n, unsigned cut_bits, unsigned restart_bits,
+                 std::optional<std::size_t> author) {
+  INFO("cuts " << cut_bits << ", restarts " << restart_bits << ", author " << author.value_or(n));
+  LogCluster c(n);
+  const auto& ids = c.ids();
+  c.append("n0", "old");
+  c.run_for(10s);
+
+  Links working;
+  for (std::size_t a = 0, bit = 0; a < n; ++a)
+    for (std::size_t b = 0; b < a; ++b, ++bit) {
+      if (cut_bits >> bit & 1)
+        c.cut(ids[a], ids[b]);
+      else
+        working.emplace_back(a, b);
+    }
+  for (std::size_t i = 0; i < n; ++i)
+    if (restart_bits >> i & 1) c.restart(ids[i]);
+  if (author) c.append(ids[*author], "new");
+  c.run_for(25s);
+  for (const auto& [a, b] : working) REQUIRE(c.values(ids[a]) == c.values(ids[b]));
+
+  c.heal();
+  c.check_quiescent();
+  for (const std::string& id : ids) REQUIRE(c.values(id) == c.surviving_values());
+}
+
+void check_every_graph(std::size_t n) {
+  for (unsigned cut_bits = 0; cut_bits < 1U << (n * (n - 1) / 2); ++cut_bits)
+    for (unsigned restart_bits = 0; restart_bits < 1U << n; ++restart_bits) {
+      check_graph(n, cut_bits, restart_bits, std::nullopt);
+      for (std::size_t author = 0; author < n; ++author)
+        check_graph(n, cut_bits, restart_bits, author);
+    }
+}
+
 }  // namespace
+
+TEST_CASE("delivery and silence hold for every graph of three nodes and every set of restarts") {
+  check_every_graph(3);
+}
+
+TEST_CASE("delivery and silence hold for every graph of four nodes and every set of restarts",
+          "[.slow]") {
+  check_every_graph(4);
+}
+
+TEST_CASE("a batch from before a restart does not make the cluster fall silent too early") {
+  for (const std::string restarted : {"n0", "n1"})
+    for (int late = 0; late < 6; ++late) {
+      INFO(restarted << " restarts, and batch " << late << " arrives afterwards");
+      LogCluster c(2);
+      const Time arrival = c.now() + 21s;
+      int sent = 0;
+      c.set_latency([&](const Message&) -> Time {
+        if (sent++ == late && c.now() < arrival) return arrival - c.now();
+        const bool is_lost = c.now() >= arrival && c.now() < arrival + 1s;
+        return is_lost ? Time(60min) : 1ms;
+      });
+      for (const int value : {1, 2}) {
+        c.append(restarted == "n0" ? "n1" : "n0", value);
+        c.run_for(10s);
+      }
+      c.restart(restarted);
+      c.run_for(10s);
+      c.check_converged();
+    }
+}
 
 TEST_CASE("in an idle cluster an entry is everywhere after two hops") {
   LogCluster c(3);
@@ -253,17 +322,22 @@ TEST_CASE("a node that restarts under load holds no entry without its causes") {
   }
 }
 
-TEST_CASE("a restarted node catches up as soon as others send it something") {
+TEST_CASE("a restarted node catches up after its first message, or after five seconds") {
   LogCluster c(3);
   for (int i = 0; i < 10; ++i) c.append("n1", i);
   c.run_for(10s);
   c.restart("n2");
   c.append("n0", "new");
-  c.run_for(10ms);
+  c.run_for(260ms);  // the hub's next batch
+  CHECK(c.values("n2").size() == 11);
+
+  c.run_for(10s);
+  c.restart("n2");
+  c.run_for(5s + 510ms);
   CHECK(c.values("n2").size() == 11);
 }
 
-TEST_CASE("25 nodes keep the latency budget with few messages, even after one has died") {
+TEST_CASE("a value takes two hops and at most 1.25 intervals, also once a node has died") {
   const std::string victim = GENERATE("", "n0", "n1", "n7");
   INFO(victim);
   Time slowest{0};
@@ -273,8 +347,8 @@ TEST_CASE("25 nodes keep the latency budget with few messages, even after one ha
       const Time appended(entry.value.get<std::int64_t>());
       if (appended >= measured_from) slowest = std::max(slowest, node.now() - appended);
     };
-    const auto broadcast = std::make_shared<CausalBroadcast>(
-        node, CausalBroadcast::Options{.deliver = note_delay, .latency_budget = 560ms});
+    const auto broadcast =
+        std::make_shared<CausalBroadcast>(node, CausalBroadcast::Options{.deliver = note_delay});
     node.on("append", [&node, broadcast = broadcast.get()](const Message&) {
       broadcast->append(node.now().count());
     });
@@ -289,13 +363,13 @@ TEST_CASE("25 nodes keep the latency budget with few messages, even after one ha
   };
   load(200);
   if (!victim.empty()) c.kill(victim);
-  load(250);
+  load(400);
   measured_from = c.now();
   const auto messages = c.message_count();
   load(500);
-  CHECK(slowest < 600ms);
+  CHECK(slowest <= 2 * 100ms + 313ms);
   CHECK(slowest > 300ms);
-  CHECK(c.message_count() - messages < 1300);  // 12,000 if each entry were sent to each node
+  CHECK(c.message_count() - messages < 1700);  // 12,000 if each entry were sent to each node
 }
 
 TEST_CASE("a restarted node receives only the entries that are not superseded") {
@@ -334,28 +408,57 @@ TEST_CASE("a node finds a hub in a few steps, even if half of a large cluster is
   CHECK(c.holds("n12", 1));
 }
 
-TEST_CASE("an entry that has just missed a tick does not wait for the next") {
-  LogCluster c(3);
-  std::size_t sent = 0;
-  c.set_latency([&](const Message& m) { return m.src == "n1" && ++sent % 20 == 0 ? 60ms : 10ms; });
-  for (int i = 0; i < 600; ++i) {
-    for (const std::string id : {"n0", "n1"}) c.append(id, id + std::to_string(i));
-    c.run_for(50ms);
-    if (i >= 12) REQUIRE(c.has_delivered("n2", "n1" + std::to_string(i - 12)));
+TEST_CASE("recruiting merges the sides of a partition within two seconds") {
+  for (Time length = 10s; length < 14s; length += 500ms) {
+    LogCluster c(5);
+    c.isolate("n4");
+    c.append("n1", 1);
+    c.run_for(length);
+    c.heal();
+    c.run_for(2s);  // it takes up to 0.8 s, and up to 3.9 s without recruiting
+    CHECK(c.holds("n4", 1));
   }
+}
+
+TEST_CASE("between nodes that share no hub, an entry may wait seconds for each hop") {
+  LogCluster c(7);
+  const Links cuts = partitions(7).at("a line");
+  for (const auto& [from, to] : cuts) c.cut_one_way(c.ids()[from], c.ids()[to]);
+  c.append("n0", 1);
+  c.run_for(2s);
+  CHECK(!c.holds("n6", 1));
+  c.run_for(6 * 4s);
+  CHECK(c.holds("n6", 1));
+}
+
+TEST_CASE("losing the hub takes two to three times the messages at a delay of a second") {
+  const auto messages = [](Time latency) {
+    LogCluster c(25);
+    c.set_latency(latency);
+    c.kill("n0");
+    const auto before = c.message_count();
+    c.append("n7", 1);
+    c.run_for(20s);
+    CHECK(c.holds("n24", 1));
+    return c.message_count() - before;
+  };
+  CHECK(messages(100ms) == Approx(500).epsilon(0.2));
+  CHECK(messages(1s) == Approx(1250).margin(250));
 }
 
 TEST_CASE("a partition leaves one line in the log for each change") {
   LogCluster c(3);
   c.isolate("n0");
+  c.append("n0", "alone");
   for (int i = 0; i < 100; ++i) {
     c.append("n2", i);
     c.run_for(300ms);
   }
   c.heal();
   c.run_for(10s);
-  for (const char* line : {"n2: suspects n0", "n2: the hub is now n1", "n2: n0 responds again",
-                           "n2: the hub is now n0", "n0: caught up with"})
+  for (const char* line : {"n2: suspects n0", "n2: the hub is now n1", "n0: suspects n2",
+                           "n2: the hub is now n0", "n0: caught up with n1"}) {
     CHECK_THAT(c.log(), ContainsSubstring(line));
-  CHECK(std::ranges::count(c.log(), '\n') < 15);
+    CHECK(c.log().find(line) == c.log().rfind(line));
+  }
 }

@@ -87,7 +87,7 @@ TEST_CASE("the solutions explain the options that they refuse") {
   CHECK(kafka.wait() == 254);
   CHECK_THAT(kafka.read_errors(), ContainsSubstring("from 0 to 500"));
 
-  Process broadcast({BUILD "/broadcast/broadcast", "--within-ms", "0"});
+  Process broadcast({BUILD "/broadcast/broadcast", "--interval-ms", "0"});
   CHECK(broadcast.wait() == 254);
   CHECK_THAT(broadcast.read_errors(), ContainsSubstring("from 1 to 60000"));
 }

@@ -1,22 +1,26 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 
-#include "glomers/causal_broadcast/send_policy.hpp"
+#include "glomers/causal_broadcast/link.hpp"
+#include "glomers/causal_broadcast/star.hpp"
 #include "glomers/node.hpp"
 
 namespace glomers {
+namespace causal_broadcast {
 
 /// Replicates the entries that each node appends to all other nodes. It is always available and
-/// keeps everything in memory: entries that only crashed nodes held are lost.
+/// keeps everything in memory: entries that only crashed nodes had are lost.
 ///
 /// - Reliable: an entry on a running node reaches every node that is connected to it by a path of
-///   two-way links, unless it is erased on the way. No node receives it twice.
-/// - Causal: between handlers, a node that holds an entry also holds everything its author held.
+///   two-way links, unless it is erased on the way. No incarnation receives it twice.
+/// - Causal: between handlers, a node that has an entry also has everything that its author had.
 /// - Atomic: the entries that one handler appends arrive together.
 ///
-/// Once all nodes hold everything, nothing is sent and no timer runs.
+/// The EntryLog stores the entries, a Link decides what each batch contains, and the Star who gets
+/// one and when. CAUSAL_BROADCAST.md states the invariants E1 to P3, and proves the guarantees.
 class CausalBroadcast {
  public:
   using EntryId = causal_broadcast::EntryId;
@@ -33,9 +37,9 @@ class CausalBroadcast {
     std::function<void(const Entry&)> deliver;
     /// Throws if another node's entry is malformed. The whole batch is then refused.
     std::function<void(const Json&)> check_entry = nullptr;
-    /// While all links work, an entry reaches every node within this time. A larger budget takes
-    /// fewer messages.
-    Time latency_budget = 500ms;
+    /// The time between the hub's batches. An entry takes two hops, and waits up to one interval at
+    /// the hub and up to a quarter of one at its author. Above a second, timeouts grow with it.
+    Time interval = 250ms;
   };
 
   /// Must be constructed before the node receives `init`.
@@ -52,15 +56,28 @@ class CausalBroadcast {
   void erase(const EntryId& id);
 
  private:
+  void start();
   void receive(const Message& message);
-  void check_position(const EntryId& id) const;
-  void add(const EntryId& id, const Json& value);
+  void check(const Batch& batch) const;
+  void deliver(const EntryId& id, const Json& value);
+  void on_growth(NodeIndex source);
+  void set_timers();
+  void tick();
+  void flush();
 
   Node& node_;
   const Options options_;
-  causal_broadcast::LogId own_log_ = 0;
-  causal_broadcast::Logs logs_;
-  std::optional<causal_broadcast::SendPolicy> policy_;  ///< empty until the node is ready
+  std::optional<EntryLog> log_;  ///< empty until the node is ready, like the next two
+  std::optional<Star> star_;
+  std::map<NodeIndex, Link> links_;
+  Size known_size_ = 0;  ///< at the last on_growth()
+  NodeIndex logged_hub_ = 0;
+  bool is_flush_set_ = false;
+  bool is_tick_set_ = false;
 };
+
+}  // namespace causal_broadcast
+
+using causal_broadcast::CausalBroadcast;
 
 }  // namespace glomers

@@ -6,137 +6,71 @@
 
 namespace glomers::causal_broadcast {
 
-void Link::probe() {
-  state_ = State::probe;
-  must_probe_ = true;
-}
+Batch Link::send() {
+  if (base_ == log_.size()) next_ = Batch::Kind::probe;  // nothing is new
+  if (next_ == Batch::Kind::probe) advance_base();
+  if (next_ == Batch::Kind::catch_up) ++epoch_;
+  ensure(peer_ || size_of(omitted_) == base_, "B1: a batch for anyone omits only its base");
 
-Batch Link::send(const Logs& logs) {
-  Batch batch;
-  if (std::exchange(must_catch_up_, false)) batch.catch_up = true;
-  if (batch.catch_up || has_entries_to_send()) encode(logs, batch);
-  batch.from = incarnation_;
-  batch.to = peer_incarnation_;
-  batch.seq = seq_;
-  batch.ack = applied_;
-  must_ack_ = false;
-  if (std::exchange(must_probe_, false)) batch.probe = true;
-  batch.answers = std::exchange(must_answer_, std::nullopt);
-  if (batch.answers) {
-    batch.versions.emplace();
-    for (const auto& [id, log] : logs) batch.versions->push_back({id, log.last});
-  }
+  Batch batch = {next_, log_.own_id(), peer_, epoch_, base_, log_.size(), {}, {}};
+  batch.runs = log_.runs_after(omitted_);
+  if (!unapplied_.empty()) batch.gap = {unapplied_.rbegin()->second.epoch, log_.versions()};
+
+  unapplied_.clear();
+  next_ = Batch::Kind::increment;
+  advance_base();
   return batch;
 }
 
-void Link::encode(const Logs& logs, Batch& batch) {
-  ensure(batch.catch_up || is_catch_up_acked(), "no batch overtakes a catch-up");
-  auto& runs = batch.entries.emplace();
-  std::vector<LogId> new_logs;
-  for (const auto& [id, log] : logs) {
-    Position& sent = sent_[id];
-    Position next_in_run = 0;
-    for (auto it = log.entries.upper_bound(sent); it != log.entries.end(); ++it) {
-      const auto [alias, is_new] = aliases_.try_emplace(id, aliases_.size());
-      if (is_new) new_logs.push_back(id);
-      if (it->first != next_in_run) runs.push_back({alias->second, it->first});
-      runs.back().push_back(it->second);
-      next_in_run = it->first + 1;
-    }
-    sent = std::max(sent, log.last);
-  }
-  if (!new_logs.empty()) batch.logs = std::move(new_logs);
-  has_unsent_ = false;
-  ++seq_;
+void Link::advance_base() {
+  base_ = log_.size();
+  omitted_ = log_.versions();
 }
 
-/// Whether the batch has entries, and builds only on what this node has applied.
-bool Link::is_next(const Batch& batch) const {
-  if (!batch.entries || !is_for_this_incarnation(batch)) return false;
-  const std::int64_t applied = is_from_new_incarnation(batch) ? 0 : applied_;
-  return batch.catch_up ? batch.seq > applied : batch.seq == applied + 1;
+void Link::withhold_entries() {
+  if (next_ == Batch::Kind::increment) next_ = Batch::Kind::probe;
 }
 
-std::vector<LogId> Link::aliases_after(const Batch& batch) const {
-  std::vector<LogId> aliases;
-  if (!batch.catch_up && !is_from_new_incarnation(batch)) aliases = peer_aliases_;
-  if (batch.logs) aliases.insert(aliases.end(), batch.logs->begin(), batch.logs->end());
-  return aliases;
+Entries Link::receive(const Batch& batch) {
+  if (peer_ && peer_ != batch.from) {  // nothing that is known of one incarnation holds for another
+    next_ = Batch::Kind::probe;
+    copied_ = 0;
+    unapplied_.clear();
+  }
+  peer_ = batch.from;
+
+  // A gap in an earlier epoch has had its catch-up. If that is lost, a new gap will show.
+  if (batch.gap && batch.gap->epoch == epoch_) {
+    next_ = Batch::Kind::catch_up;
+    base_ = 0;
+    omitted_ = batch.gap->versions;
+  }
+
+  Entries added;
+  unapplied_.emplace(batch.base, batch);
+  for (const auto& [base, waiting] : unapplied_)
+    if (can_apply(waiting)) apply(waiting, added);
+  std::erase_if(unapplied_, [this](const auto& it) { return it.second.size <= copied_; });
+  return added;
 }
 
-Link::Entries Link::decode(const Batch& batch) const {
-  read_uint53(batch.seq, "seq");
-  if (batch.versions)
-    for (const auto& pair : *batch.versions)
-      if (pair.size() != 2) throw_malformed("versions", "must consist of pairs");
-  if (!is_next(batch)) return {};
-
-  const std::vector<LogId> aliases = aliases_after(batch);
-  for (const LogId log : aliases) read_uint53(log, "logs");
-  Entries entries;
-  for (const std::vector<Json>& run : *batch.entries) {
-    if (run.size() < 3) throw_malformed("entries", "has a run without entries");
-    const auto alias = static_cast<std::size_t>(read_uint53(run[0], "entries"));
-    if (alias >= aliases.size()) throw_malformed("entries", "refers to an unknown log");
-    Position position = read_uint53(run[1], "entries");
-    for (auto value = run.begin() + 2; value != run.end(); ++value)
-      entries.emplace_back(EntryId{aliases[alias], position++}, *value);
-  }
-  return entries;
+bool Link::can_apply(const Batch& batch) const {
+  const bool is_for_this_incarnation = !batch.to || batch.to == log_.own_id();
+  return is_for_this_incarnation && batch.base <= copied_;
 }
 
-void Link::receive(const Batch& batch, const Entries& entries) {
-  // The peer has restarted, or this batch is from before its restart. Starting over is safe in
-  // both cases.
-  if (is_from_new_incarnation(batch)) {
-    start_over();
-    probe();
+void Link::apply(const Batch& batch, Entries& added) {
+  ensure(batch.from == peer_ && batch.base <= copied_, "B2: a batch is applied only to its base");
+  for (const Run& run : batch.runs) {
+    log_.merge(run, added);
+    omitted_[run.log] = std::max(omitted_[run.log], run.last());
   }
-  peer_incarnation_ = batch.from;
-
-  // A batch for an earlier incarnation of this node builds on what that one held.
-  if (!is_for_this_incarnation(batch)) {
-    must_answer_ = batch.seq;
-    return probe();
-  }
-
-  acked_ = std::clamp(batch.ack, acked_, seq_);
-  if (state_ == State::catch_up && is_catch_up_acked()) state_ = State::replicate;
-  // A catch-up may be large, so it is repeated only if the answer to a later probe shows its loss.
-  if (batch.versions && batch.answers >= catch_up_seq_ && state_ != State::catch_up) resume(batch);
-  if (batch.probe && state_ == State::probe) probe();  // the link seems to work again
-
-  if (is_next(batch)) {
-    for (const auto& [id, value] : entries) sent_[id.log] = std::max(sent_[id.log], id.position);
-    peer_aliases_ = aliases_after(batch);
-    applied_ = batch.seq;
-    must_ack_ |= batch.catch_up.has_value();
-  }
-  // A gap is reported at once, but not in reply to such a report: that could go on forever.
-  if (batch.probe || (batch.seq > applied_ && !batch.versions)) must_answer_ = batch.seq;
+  copied_ = std::max(copied_, batch.size);
 }
 
-void Link::start_over() {
-  applied_ = 0;
-  peer_aliases_.clear();
-  state_ = State::probe;
-  has_unsent_ = true;
-  if (std::exchange(must_catch_up_, false)) catch_up_seq_ = seq_;  // it will never be sent
-}
-
-/// Handles the peer's report of what it holds.
-void Link::resume(const Batch& answer) {
-  must_probe_ = false;
-  if (answer.ack == seq_ && !has_unsent_) {  // nothing was lost; the reply was merely late
-    state_ = State::replicate;
-    return;
-  }
-  sent_.clear();
-  for (const auto& pair : *answer.versions) sent_[pair[0]] = pair[1];
-  aliases_.clear();
-  state_ = State::catch_up;
-  must_catch_up_ = true;
-  catch_up_seq_ = seq_ + 1;
+bool Link::has_same_state(const Batch& batch) const {
+  const bool is_subset = batch.size <= copied_;
+  return is_subset && batch.size == log_.size();
 }
 
 }  // namespace glomers::causal_broadcast

@@ -210,16 +210,16 @@ TEST_CASE("operations succeed again soon after any fault", "[.slow]") {
 }
 
 TEST_CASE("broadcast meets the limits of 3d and 3e, also on a busy machine", "[.slow]") {
-  check_efficiency(efficient_broadcast(0, {}), 400, 600, 1.5);
+  check_efficiency(efficient_broadcast(0, {}), 400, 600, 1.7);
   TestOptions busy = efficient_broadcast(100, {});
-  for (busy.seed = 0; busy.seed <= 5; ++busy.seed) check_efficiency(busy, 400, 600, 3.5);
-  check_efficiency(efficient_broadcast(0, {"--within-ms", "1800"}), 1000, 2000, 0.39);
+  for (busy.seed = 0; busy.seed <= 5; ++busy.seed) check_efficiency(busy, 400, 600, 1.7);
+  check_efficiency(efficient_broadcast(0, {"--interval-ms", "1300"}), 1000, 2000, 0.75);
 }
 
 TEST_CASE("broadcast meets the limits of 3d on every seed if timers are 50 ms late", "[.slow]") {
   TestOptions options = efficient_broadcast(50, {});
   for (options.seed = 1; options.seed <= 20; ++options.seed)
-    check_efficiency(options, 400, 600, 3.2);
+    check_efficiency(options, 400, 600, 1.7);
 }
 
 TEST_CASE("nodes on a busy machine do not make it busier") {

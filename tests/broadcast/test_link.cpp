@@ -1,0 +1,185 @@
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "glomers/causal_broadcast/link.hpp"
+#include "glomers/random.hpp"
+#include "tests/catch.hpp"
+
+using namespace glomers;
+using namespace glomers::causal_broadcast;
+
+namespace {
+
+using Kind = Batch::Kind;
+
+/// One incarnation, and its end of a link.
+struct End {
+  explicit End(LogId id) : log(id) {}
+
+  Batch send_new(int value) {
+    log.append(value);
+    return link.send();
+  }
+
+  EntryLog log;
+  Link link{log};
+};
+
+/// Two ends that have heard from each other, and have the same state.
+struct Ends {
+  Ends() {
+    b.link.receive(a.link.send());
+    a.link.receive(b.link.send());
+    b.link.receive(a.link.send());
+  }
+
+  End a{1};
+  End b{2};
+};
+
+std::multiset<int> values_in(const std::vector<Run>& runs) {
+  std::multiset<int> values;
+  for (const Run& run : runs)
+    for (const Json& value : run.values) values.insert(value.get<int>());
+  return values;
+}
+
+}  // namespace
+
+TEST_CASE_METHOD(Ends, "an increment has what is new, except what came from its receiver") {
+  b.link.receive(a.send_new(1));
+  a.link.receive(b.send_new(2));
+  const Batch batch = a.send_new(3);
+  CHECK(batch.kind == Kind::increment);
+  CHECK(values_in(batch.runs) == std::multiset{3});
+}
+
+TEST_CASE_METHOD(Ends, "a repeated batch changes nothing") {
+  const Batch first = a.send_new(1);
+  b.link.receive(first);
+  b.link.receive(a.send_new(2));
+  CHECK(b.link.receive(first).empty());
+  CHECK(b.link.send().runs.empty());
+  CHECK(b.link.receive(a.send_new(3)).size() == 1);
+}
+
+TEST_CASE_METHOD(Ends, "a probe has no entries, and shows a gap if any were withheld") {
+  const bool has_withheld = GENERATE(false, true);
+  if (has_withheld) {
+    a.log.append(1);
+    a.link.withhold_entries();
+  }
+  const Batch probe = a.link.send();
+  CHECK(probe.kind == Kind::probe);
+  CHECK(probe.runs.empty());
+  b.link.receive(probe);
+  CHECK(b.link.needs_repair() == has_withheld);
+}
+
+TEST_CASE_METHOD(Ends, "B2: a batch without its base is not applied, and a catch-up follows") {
+  b.link.receive(a.send_new(1));
+  a.send_new(2);
+  CHECK(b.link.receive(a.send_new(3)).empty());
+  CHECK(b.link.needs_repair());
+  a.link.receive(b.link.send());
+  CHECK(!b.link.needs_repair());
+  CHECK(a.link.needs_repair());
+
+  a.link.withhold_entries();
+  const Batch catch_up = a.link.send();
+  CHECK(catch_up.kind == Kind::catch_up);
+  CHECK(values_in(catch_up.runs) == std::multiset{2, 3});
+  CHECK(b.link.receive(catch_up).size() == 2);
+  CHECK(!a.link.needs_repair());
+}
+
+TEST_CASE_METHOD(Ends, "a gap that has closed is not reported") {
+  const std::array batches = {a.send_new(1), a.send_new(2), a.send_new(3)};
+  CHECK(b.link.receive(batches[2]).empty());
+  CHECK(b.link.receive(batches[1]).empty());
+  CHECK(b.link.receive(batches[0]).size() == 3);
+  CHECK(!b.link.send().gap);
+}
+
+TEST_CASE_METHOD(Ends,
+                 "a stale report of a gap gets no catch-up, but a lost catch-up is repeated") {
+  a.send_new(1);
+  b.link.receive(a.send_new(2));
+  const Batch report = b.link.send();
+  b.link.receive(a.send_new(3));
+  const Batch stale_report = b.link.send();
+  REQUIRE(stale_report.gap);
+
+  a.link.receive(report);
+  CHECK(a.link.send().kind == Kind::catch_up);
+  a.link.receive(stale_report);
+  CHECK(!a.link.needs_repair());
+
+  b.link.receive(a.link.send());
+  a.link.receive(b.link.send());
+  CHECK(b.link.receive(a.link.send()).size() == 3);
+}
+
+TEST_CASE("B1: a batch does not omit what an earlier incarnation has sent") {
+  End fresh(3);
+  fresh.link.receive(End(4).send_new(1));
+  End restarted(5);
+  fresh.link.receive(restarted.link.send());
+  CHECK(fresh.link.send().kind == Kind::probe);
+}
+
+TEST_CASE_METHOD(Ends, "B2: a batch for an earlier incarnation is not applied") {
+  a.send_new(1);
+  b.link.receive(a.link.send());
+  a.link.receive(b.link.send());
+  End restarted(3);
+  CHECK(restarted.link.receive(a.link.send()).empty());
+  CHECK(restarted.link.needs_repair());
+}
+
+TEST_CASE_METHOD(Ends, "P1: states are the same only if one contains the other and is no larger") {
+  const Batch probe = a.link.send();
+  b.link.receive(probe);
+  CHECK(b.link.has_same_state(probe));
+
+  b.log.append(1);
+  b.link.receive(probe);
+  CHECK(!b.link.has_same_state(probe));
+
+  a.send_new(2);
+  const Batch of_equal_size = a.link.send();
+  b.link.receive(of_equal_size);
+  REQUIRE(of_equal_size.size == b.log.size());
+  CHECK(!b.link.has_same_state(of_equal_size));
+}
+
+TEST_CASE("a node that gains anything from a batch gains its sender's whole state") {
+  struct Sent {
+    Batch batch;
+    std::multiset<int> state;
+  };
+  const auto state_of = [](const End& end) { return values_in(end.log.runs_after({})); };
+
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    INFO("seed " << seed);
+    Random random(seed);
+    std::array<std::optional<End>, 2> ends;
+    std::array<std::vector<Sent>, 2> sent_to;
+    for (int step = 0; step < 100; ++step) {
+      const std::size_t side = random.below(2);
+      if (!ends[side] || random.chance(0.05)) ends[side].emplace(step);
+      End& end = *ends[side];
+      if (random.chance(0.3)) end.log.append(step);
+      if (random.chance(0.1)) end.link.withhold_entries();
+      if (random.chance(0.5)) sent_to[1 - side].push_back({end.link.send(), state_of(end)});
+
+      const std::vector<Sent>& inbox = sent_to[side];
+      if (inbox.empty()) continue;
+      const Sent& sent = random.chance(0.7) ? inbox.back() : inbox[random.below(inbox.size())];
+      if (!end.link.receive(sent.batch).empty())
+        REQUIRE(std::ranges::includes(state_of(end), sent.state));
+      if (end.link.has_same_state(sent.batch)) REQUIRE(state_of(end) == sent.state);
+    }
+  }
+}

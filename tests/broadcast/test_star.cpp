@@ -1,0 +1,197 @@
+#include "glomers/causal_broadcast/star.hpp"
+#include "tests/catch.hpp"
+
+using namespace glomers;
+using namespace glomers::causal_broadcast;
+
+namespace {
+
+using Nodes = std::vector<NodeIndex>;
+
+constexpr bool same_state = true;
+constexpr bool other_state = false;
+
+/// One of four nodes, and its clock.
+struct ClockedStar : Star {
+  explicit ClockedStar(NodeIndex self, Time interval = 200ms) : Star(self, 4, interval) {}
+
+  /// Flushes, and returns who gets a batch.
+  Nodes receivers() {
+    Nodes nodes;
+    for (const auto& [index, status] : flush(now)) nodes.push_back(index);
+    return nodes;
+  }
+
+  Status status_for(NodeIndex index) {
+    request_send(index);
+    return flush(now).at(index);
+  }
+
+  /// Ticks and flushes, and returns the receivers in order.
+  Nodes run_for(Time span) {
+    Nodes nodes;
+    for (const Time end = now + span; now < end;) {
+      now += tick_period;
+      for (const auto& [sender, status] : keeps_hearing) on_status(sender, status, other_state);
+      for (const NodeIndex index : tick(now)) suspects.push_back(index);
+      for (const NodeIndex index : receivers()) nodes.push_back(index);
+    }
+    return nodes;
+  }
+
+  /// The same, without the batches for n0.
+  Nodes probes_during(Time span) {
+    Nodes nodes = run_for(span);
+    std::erase(nodes, NodeIndex{0});
+    return nodes;
+  }
+
+  Time now{0};
+  std::map<NodeIndex, Status> keeps_hearing;
+  Nodes suspects;
+};
+
+}  // namespace
+
+TEST_CASE("growth goes to all neighbours but its source") {
+  ClockedStar hub(0);
+  hub.on_growth(2);
+  CHECK(hub.receivers() == Nodes{1, 3});
+  ClockedStar follower(1);
+  follower.on_growth(1);
+  CHECK(follower.receivers() == Nodes{0});
+}
+
+TEST_CASE("the hub sends at most once per interval, and a follower at most four times") {
+  for (const NodeIndex self : {0U, 1U}) {
+    ClockedStar star(self);
+    star.on_growth(self);
+    CHECK(star.next_flush() <= 0s);
+    star.flush(0s);
+    CHECK(star.next_flush() == never);
+    star.on_growth(self);
+    CHECK(star.next_flush() == (self == 0 ? 200ms : 50ms));
+  }
+}
+
+TEST_CASE("P1: a peer is in sync from when it shows the same state until the next growth") {
+  ClockedStar hub(0);
+  hub.on_status(1, {}, same_state);
+  hub.on_status(2, {}, same_state);
+  hub.on_status(3, {}, other_state);
+  CHECK(!hub.status_for(1).is_star_in_sync);
+  hub.on_status(3, {}, same_state);
+  CHECK(hub.status_for(1).is_star_in_sync);
+  CHECK(hub.are_all_in_sync());
+  hub.on_growth(0);
+  CHECK(!hub.are_all_in_sync());
+}
+
+TEST_CASE("P1: a follower adopts only marks that its own hub has for the same state") {
+  const auto is_n3_marked = [](NodeIndex sender, const Status& status, bool has_same_state) {
+    ClockedStar follower(1);
+    follower.on_status(sender, status, has_same_state);
+    return !follower.status_for(3).wants_reply;
+  };
+  CHECK(is_n3_marked(0, {.is_star_in_sync = true}, same_state));
+  CHECK(!is_n3_marked(0, {.is_star_in_sync = false}, same_state));
+  CHECK(!is_n3_marked(0, {.is_star_in_sync = true}, other_state));
+  CHECK(!is_n3_marked(0, {.strangers = {3}, .is_star_in_sync = true}, same_state));
+  CHECK(!is_n3_marked(2, {.hub = 2, .is_star_in_sync = true}, same_state));
+}
+
+TEST_CASE("P2: a follower probes its siblings in turn, if its hub never gets them in sync") {
+  ClockedStar follower(1);
+  follower.keeps_hearing[0] = {};
+  CHECK(follower.probes_during(59s).empty());
+  CHECK(follower.probes_during(3min) == Nodes{2, 3, 2});
+}
+
+TEST_CASE(
+    "a node probes one stranger per second, and each every four seconds until it is in sync") {
+  ClockedStar follower(1);
+  follower.keeps_hearing[0] = {.strangers = {2, 3}};
+  CHECK(follower.probes_during(1s) == Nodes{2});
+  CHECK(follower.probes_during(3s) == Nodes{3});
+  CHECK(follower.probes_during(4s) == Nodes{2, 3});
+  follower.on_status(2, {.wants_reply = false}, same_state);
+  CHECK(follower.probes_during(8s) == Nodes{3, 3});
+  CHECK(follower.status_for(0).strangers.empty());  // only a hub lists them
+}
+
+TEST_CASE("a follower that its hub does not hear has no siblings") {
+  ClockedStar follower(1);
+  follower.keeps_hearing[0] = {.strangers = {1}};
+  CHECK(follower.probes_during(2s) == Nodes{2, 3});
+}
+
+TEST_CASE("P3: a node replies once, as soon as it is not waiting itself") {
+  ClockedStar hub(0);
+  hub.on_status(1, {.wants_reply = true}, same_state);
+  hub.on_status(2, {.wants_reply = false}, same_state);
+  CHECK(hub.receivers().empty());
+  hub.on_status(3, {.wants_reply = true}, same_state);
+  CHECK(hub.receivers() == Nodes{1, 3});
+  CHECK(hub.run_for(10s).empty());
+}
+
+TEST_CASE("neighbours get a heartbeat every second until the whole star is in sync") {
+  ClockedStar follower(1);
+  follower.on_status(0, {}, same_state);
+  CHECK(follower.run_for(2s) == Nodes{0, 0});
+  follower.on_status(0, {.wants_reply = false, .is_star_in_sync = true}, same_state);
+  CHECK(follower.run_for(10s).empty());
+  CHECK(follower.suspects.empty());
+
+  ClockedStar hub(0);
+  hub.keeps_hearing = {{1, {}}, {2, {}}, {3, {}}};
+  hub.run_for(40s);  // until it has stopped recruiting
+  CHECK(hub.run_for(2s) == Nodes{1, 2, 3, 1, 2, 3});
+}
+
+TEST_CASE("a follower that is silent for 2.5 s becomes a stranger, until it follows again") {
+  ClockedStar hub(0);
+  hub.keeps_hearing = {{1, {}}, {2, {.hub = 2}}};
+  hub.on_status(1, {}, same_state);
+  hub.run_for(2250ms);
+  CHECK(hub.status_for(1).strangers == std::set<NodeIndex>{2});
+  CHECK(hub.run_for(250ms) == Nodes{1});  // the reply: the rest of the star is in sync
+  CHECK(hub.status_for(1).strangers == std::set<NodeIndex>{2, 3});
+  hub.run_for(10s);
+  CHECK(hub.suspects == Nodes{3});
+  hub.on_status(3, {}, other_state);
+  CHECK(hub.is_neighbour(3));
+}
+
+TEST_CASE("timeouts grow with an interval above a second") {
+  ClockedStar follower(1, 4s);
+  CHECK(follower.run_for(9s) == Nodes{0, 0, 0});
+  CHECK(follower.suspects.empty());
+}
+
+TEST_CASE("a hub recruits for 30 s after each growth") {
+  ClockedStar hub(0);
+  hub.run_for(40s);
+  CHECK(hub.run_for(28s).size() == 3 * 7);
+  hub.on_growth(0);
+  CHECK(hub.run_for(28s).size() == 3 * 28);
+}
+
+TEST_CASE("a new hub announces itself to all nodes, and a new follower to its hub") {
+  ClockedStar star(1);
+  star.run_for(2250ms);
+  CHECK(star.run_for(250ms) == Nodes{0, 2, 3});
+  CHECK(star.suspects == Nodes{0});
+  CHECK(star.status_for(2).hub == 1);
+  CHECK(star.status_for(2).strangers == std::set<NodeIndex>{0, 2, 3});
+  star.on_status(0, {}, other_state);
+  CHECK(star.receivers() == Nodes{0});
+  CHECK(star.is_neighbour(0));
+}
+
+TEST_CASE("a new hub gets the whole timeout") {
+  ClockedStar follower(3);
+  follower.on_status(1, {.hub = 1}, other_state);
+  follower.run_for(5s);
+  CHECK(follower.hub() == 1);
+}
