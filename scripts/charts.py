@@ -28,6 +28,7 @@ set multiplot layout 1,2
 # The pages link to the sources. A label, messages per operation, and the figure for each panel.
 PUBLISHED_BROADCASTS = [("A", 11.79, 84, 105), ("B", 23.38, 181, 207), ("C", 7.75, 333, 533),
                         ("D", 11.99, 386, 505), ("E", 1.99, 339, 678), ("F", 1.92, 764, 1087)]
+BROADCAST_LIMITS = [('"limit of 3d"', 30, 400, 600), ('"limit of 3e"', 20, 1000, 2000)]
 PUBLISHED_LOGS = [("A", 3.17, None, 0), ("B", 5.25, None, 0)]
 
 
@@ -57,9 +58,9 @@ def draw_cost(challenge, mode):
     draw(f"{challenge}/cost.svg", script)
 
 
-def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_range):
+def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_range, default=None, limits=()):
     """Plots messages against the figure of each panel, as the node's option varies.
-    `panels` has the title and the step of each figure's axis."""
+    `panels` has the title and the step of each figure's axis. `limits` are points like those of `published`."""
     def point(label, program):
         figures = measure(ROOT / "build", program, cell)
         return label, figures["messages_per_op"], *(figures[figure] for figure in panels)
@@ -73,10 +74,15 @@ def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_r
         def rows(points):
             return [(each[column], each[1], each[0]) for each in points if each[column] is not None]
         script += f'set xlabel "{title}"; set xtics {step}\n' + plot([
-            ('with points title "simple"', rows(simple)),
-            (f'with linespoints title "{option}"', rows(ours)),
-            ('with points title "published"', rows(published)),
-            ('with labels left offset 0.5,0.3 font ",11" textcolor rgb grey notitle', rows(ours + published))])
+            ('using 1:2:(0):1:(0.01):2 with boxxyerror dashtype 2 linewidth 1 linecolor rgb grey notitle',
+             rows(limits)),
+            ('with labels right offset 0,0.5 font ",11" textcolor rgb grey notitle', rows(limits)),
+            (f'with linespoints linetype 2 title "{option}"', rows(ours)),
+            ('with points linetype 2 pointtype 6 pointsize 1.4 linewidth 1.5 title "default"',
+             rows(each for each in ours if each[0] == default)),
+            ('with points linetype 1 title "simple"', rows(simple)),
+            ('with points linetype 3 title "published"', rows(published)),
+            ('with labels left offset 0.9,0.4 font ",11" textcolor rgb grey notitle', rows(ours + published))])
     draw(f"{challenge}/latency.svg", script)
 
 
@@ -87,9 +93,9 @@ def main():
     if subprocess.run([ROOT / "scripts/build.sh", "eddy", "challenges", "simple_solutions"]).returncode:
         sys.exit("charts: the build failed")
     draw_trade_off("broadcast", MODES["broadcast"], Cell(100, "none", 25, 100, 1, "1n"),
-                   "--within-ms", [250, 300, 450, 600, 1000, 1800],
+                   "--interval-ms", [100, 250, 500, 1300],
                    {"stable_p50_ms": ("median latency (ms)", 200), "staleness_ms": ("maximum latency (ms)", 500)},
-                   PUBLISHED_BROADCASTS, "[0.25:32]")
+                   PUBLISHED_BROADCASTS, "[0.5:45]", default=250, limits=BROADCAST_LIMITS)
     draw_trade_off("kafka_log", MODES["kafka"], Cell(1000, "none", 2, 0, 1), "--linger-ms", [0, 2, 3, 4, 8],
                    {"write_p50_ms": ("median latency of a send (ms)", 2),
                     "staleness_ms": ("worst lag of a poll (ms)", 5)},
