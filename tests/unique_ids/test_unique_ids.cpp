@@ -47,3 +47,21 @@ TEST_CASE("no two nodes, and no two starts of one node, generate the same id") {
     }
   CHECK(ids.size() == 900);
 }
+
+TEST_CASE("ids keep growing when the clock moves backwards") {
+  Random random(1);
+  UuidGenerator uuids(0, random);
+  const std::string first = uuids.next(10s);
+  CHECK(uuids.next(5s) > first);
+}
+
+TEST_CASE("a running node always replies with an id, even in a partition or after a long pause") {
+  TestCluster c(3, install<UniqueIds>());
+  c.isolate("n0");
+  c.pause("n0");
+  c.run_for(60s);
+  const std::int64_t id = c.ask("n0", {{"type", "generate"}});
+  c.resume("n0");
+  CHECK(c.reply_to(id).contains("id"));
+  CHECK(c.message_count() == 0);
+}
