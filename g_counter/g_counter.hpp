@@ -3,6 +3,7 @@
 // Challenge 4: a counter that only grows.
 
 #include <algorithm>
+#include <deque>
 
 #include "glomers/services.hpp"
 
@@ -21,7 +22,9 @@ class GCounter {
   GCounter& operator=(const GCounter&) = delete;
 
  private:
-  /// Keeps a node's total below 2^53 for at least two million adds.
+  /// The greatest total that a Record can store.
+  static constexpr std::int64_t max_total = (std::int64_t{1} << 53) - 1;
+  /// Leaves room in a node's total for at least two million adds.
   static constexpr std::int64_t max_delta = std::int64_t{1} << 32;
 
   /// How long reads use the cached totals. Refreshing them costs two messages per node.
@@ -31,7 +34,8 @@ class GCounter {
   /// within the reply limit.
   static constexpr Time max_read_delay = 2s;
 
-  static constexpr RetryPolicy until_reply = {.attempts = RetryPolicy::unlimited};
+  /// What a timeout allows for a busy machine.
+  static constexpr Time timeout_slack = 100ms;
 
   /// What a node stores in seq-kv, under its id.
   struct Record {
@@ -49,8 +53,13 @@ class GCounter {
 
   /// Adds that share one write.
   struct Batch {
-    std::vector<Message> requests;
+    std::deque<Message> requests;
     std::int64_t sum = 0;
+  };
+
+  struct Reader {
+    Message request;
+    Time arrived_at;
   };
 
   // Adding.
@@ -59,6 +68,9 @@ class GCounter {
     const auto delta = read_field<std::int64_t>(request.body, "delta");
     if (delta < 0 || delta > max_delta) throw_malformed("delta", "is out of range");
     if (delta == 0) return node_.reply(request, {{"type", "add_ok"}});  // nothing to store
+    // Requests must not pile up during an outage. Their deltas stay in the sum.
+    while (!waiting_.requests.empty() && node_.has_expired(waiting_.requests.front()))
+      waiting_.requests.pop_front();
     waiting_.requests.push_back(request);
     waiting_.sum += delta;
     write_next_batch();
@@ -72,7 +84,11 @@ class GCounter {
 
   void write() {
     const Record next = {own_.total + writing_.sum, incarnation_};
+    if (next.total > max_total)
+      return finish_batch(
+          RpcError(ErrorCode::abort, "this node's total is at its limit").to_body());
     const auto on_reply = [this, next, sent = node_.now()](const RpcResult& result) {
+      measure_rtt(sent);
       if (result.ok()) {
         added_at_ = sent;
         return acknowledge(next);
@@ -86,38 +102,57 @@ class GCounter {
       });
     };
     const Json from = own_.to_json();
-    store_.cas(node_.id(), from, next.to_json(), IfMissing::create, on_reply, until_reply);
+    store_.cas(node_.id(), from, next.to_json(), IfMissing::create, on_reply, until_reply());
   }
 
   void acknowledge(const Record& stored) {
     own_ = stored;
     cache(node_.id(), stored);
-    for (const Message& request : std::exchange(writing_, {}).requests)
-      node_.reply(request, {{"type", "add_ok"}});
+    finish_batch({{"type", "add_ok"}});
+  }
+
+  void finish_batch(const Json& reply) {
+    for (const Message& request : std::exchange(writing_, {}).requests) node_.reply(request, reply);
     write_next_batch();
   }
 
   // Reading.
 
   void read(const Message& request) {
-    if (node_.now() < refreshed_at_ + max_cache_age) return reply_with_sum(request);
-    readers_.push_back(request);
-    if (!is_refreshing_) refresh();
-    // A new process has to wait: its cache may lack even the adds of this very client.
-    if (readers_.size() == 1 && refreshed_at_ != long_ago)
-      read_timer_ = node_.after_detached(max_read_delay, [this] { serve_readers(); });
+    readers_.push_back({request, node_.now()});
+    serve_readers();
+    if (!readers_.empty()) node_.after_detached(max_read_delay, [this] { serve_readers(); });
+  }
+
+  /// A slow refresh can be too old for the reads that arrived during it. They need another one.
+  void serve_readers() {
+    for (; !readers_.empty(); readers_.pop_front()) {
+      const Reader& reader = readers_.front();
+      if (node_.has_expired(reader.request)) continue;
+      if (!can_serve(reader)) return refresh();
+      reply_with_sum(reader.request);
+    }
+  }
+
+  bool can_serve(const Reader& reader) const {
+    // A new process has no fallback: its cache may lack even the adds of this very client.
+    if (refreshed_at_ == long_ago) return false;
+    const bool is_recent = reader.arrived_at < refreshed_at_ + max_cache_age;
+    return is_recent || node_.now() >= reader.arrived_at + max_read_delay;
   }
 
   /// seq-kv may show a node any state since that node's last write, so this needs a recent write.
   /// If that was an add, the node also knows its own total.
   void refresh() {
+    if (is_refreshing_) return;
     is_refreshing_ = true;
     if (node_.now() < added_at_ + max_cache_age / 4 && node_.ids().size() > 1)
       return read_totals(node_.peers(), added_at_);
-    const auto on_written = [this, began = node_.now()](const RpcResult&) {
-      read_totals(node_.ids(), began);
+    const auto on_written = [this, sent = node_.now()](const RpcResult&) {
+      measure_rtt(sent);
+      read_totals(node_.ids(), sent);
     };
-    store_.write("sync/" + node_.id(), random_number(), on_written, until_reply);
+    store_.write("sync/" + node_.id(), random_number(), on_written, until_reply());
   }
 
   void read_totals(const std::vector<std::string>& ids, Time written_at) {
@@ -131,11 +166,6 @@ class GCounter {
       });
   }
 
-  void serve_readers() {
-    node_.cancel(read_timer_);
-    for (const Message& request : std::exchange(readers_, {})) reply_with_sum(request);
-  }
-
   void reply_with_sum(const Message& request) {
     std::int64_t sum = 0;
     for (const auto& [id, total] : totals_) sum += total;
@@ -144,19 +174,20 @@ class GCounter {
 
   /// Reads a node's record and caches its total. Keeps trying until the record is well formed.
   void read_record(const std::string& id, const std::function<void(const Record&)>& done) {
-    const auto on_reply = [this, id, done](const Result<Json>& result) {
+    const auto on_reply = [this, id, done, sent = node_.now()](const Result<Json>& result) {
+      measure_rtt(sent);
       Record record;
       try {
         record = Record::from_json(result.get());
       } catch (const RpcError& error) {
         node_.log("cannot read key '" + id + "' of seq-kv: " + error.what());
-        node_.after_detached(until_reply.timeout, [this, id, done] { read_record(id, done); });
+        node_.after_detached(1s, [this, id, done] { read_record(id, done); });
         return;
       }
       cache(id, record);
       done(record);
     };
-    store_.read_or<Json>(id, Record().to_json(), on_reply, until_reply);
+    store_.read_or<Json>(id, Record().to_json(), on_reply, until_reply());
   }
 
   /// Replies may arrive out of order, but a total only grows.
@@ -164,10 +195,25 @@ class GCounter {
     totals_[id] = std::max(totals_[id], record.total);
   }
 
+  // Timeouts.
+
+  /// A refresh waits for every node's total, so a lost message must be repeated well within
+  /// max_read_delay.
+  RetryPolicy until_reply() const {
+    return {.attempts = RetryPolicy::unlimited,
+            .timeout = std::min(timeout_slack + 2 * rtt_, max_read_delay),
+            .max_timeout = max_read_delay / 4};
+  }
+
+  /// A late reply may follow a retry or a pause, so the estimate rises gradually, and falls at
+  /// once. An average would grow with the timeouts that it causes.
+  void measure_rtt(Time sent) { rtt_ = std::min(node_.now() - sent, rtt_ * 5 / 4 + 1ms); }
+
   std::int64_t random_number() { return static_cast<std::int64_t>(node_.random().next() >> 16); }
 
   Node& node_;
   Kv store_;
+  Time rtt_ = 200ms;  ///< the round-trip time to seq-kv; at first, the slowest in the challenges
 
   std::int64_t incarnation_ = 0;  ///< new each time the node starts
   Record own_;                    ///< this node's record, as far as this process knows
@@ -178,8 +224,7 @@ class GCounter {
   std::map<std::string, std::int64_t> totals_;  ///< the cache, by node
   Time refreshed_at_ = long_ago;  ///< the cache includes all adds acknowledged by then
   bool is_refreshing_ = false;
-  std::vector<Message> readers_;  ///< reads that wait for the refresh
-  TimerId read_timer_ = {};
+  std::deque<Reader> readers_;  ///< waiting for a refresh, oldest first
 };
 
 }  // namespace glomers

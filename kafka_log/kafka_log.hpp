@@ -8,8 +8,8 @@
 
 namespace glomers {
 
-/// A state machine on a SharedLog. A command is [key, message] for a send, or an object of offsets
-/// for a commit. The offset of a message is the number of earlier messages with its key.
+/// A state machine on a SharedLog. A command is ["send", key, message] or ["commit", offsets].
+/// The offset of a message is the number of earlier messages with its key.
 class KafkaLog {
  public:
   /// A poll ends with the message that reaches this size, so it returns at least one.
@@ -38,7 +38,7 @@ class KafkaLog {
   void send(const Message& request) {
     const auto key = read_field<std::string>(request.body, "key");
     const Json msg = read_field(request.body, "msg");
-    log_.submit(Json::array({key, msg}), [this, request](const Json& offset) {
+    log_.submit(Json::array({"send", key, msg}), [this, request](const Json& offset) {
       node_.reply(request, {{"type", "send_ok"}, {"offset", offset}});
     });
   }
@@ -49,24 +49,26 @@ class KafkaLog {
       node_.reply(request, {{"type", "poll_ok"}, {"msgs", messages_from(offsets)}});
     };
     // Consumers without keys are common, and their polls need no recent state.
-    offsets.empty() ? reply() : log_.read(reply);
+    if (offsets.empty()) return reply();
+    log_.read(reply);
   }
 
   void commit(const Message& request) {
     auto offsets = read_field<Offsets>(request.body, "offsets");
-    check(offsets);
+    check_offsets(offsets);
     std::erase_if(offsets, [this](const auto& it) { return is_committed(it.first, it.second); });
     const auto reply = [this, request](const Json&) {
       node_.reply(request, {{"type", "commit_offsets_ok"}});
     };
-    offsets.empty() ? reply({}) : log_.submit(offsets, reply);
+    if (offsets.empty()) return reply({});
+    log_.submit(Json::array({"commit", offsets}), reply);
   }
 
   /// Submits an empty commit. Once that is applied, so is every commit that was acknowledged
   /// before.
   void list_committed(const Message& request) {
     const auto keys = read_field<std::vector<std::string>>(request.body, "keys");
-    log_.submit(Offsets(), [this, request, keys](const Json&) {
+    log_.submit(Json::array({"commit", Offsets()}), [this, request, keys](const Json&) {
       Offsets offsets;
       for (const std::string& key : keys)
         if (committed_.contains(key)) offsets[key] = committed_[key];
@@ -92,22 +94,34 @@ class KafkaLog {
   // The state machine.
 
   static void check(const Json& command) {
-    if (command.is_object()) {
-      for (const auto& [key, offset] : command.items()) read_uint53(offset, "offsets." + key);
-    } else if (!command.is_array() || command.size() != 2 || !command[0].is_string()) {
-      throw_type_error("command", "[key, message] or an object of offsets", command);
-    }
+    const auto is = [&](const char* kind, std::size_t size) {
+      return command.is_array() && command.size() == size && command[0] == kind;
+    };
+    if (is("send", 3) && command[1].is_string()) return;
+    if (is("commit", 2) && command[1].is_object()) return check_offsets(command[1]);
+    throw_type_error("command", R"(["send", key, message] or ["commit", offsets])", command);
+  }
+
+  static void check_offsets(const Json& offsets) {
+    for (const auto& [key, offset] : offsets.items()) read_uint53(offset, "offsets." + key);
   }
 
   Json apply(const Json& command) {
-    if (command.is_array()) {
-      std::vector<Json>& log = messages_[command[0]];
-      log.push_back(command[1]);
-      return log.size() - 1;
-    }
-    for (const auto& [key, offset] : command.items())
-      if (!is_committed(key, offset)) committed_[key] = offset;
+    if (command[0] == "send") return apply_send(command[1], command[2]);
+    if (command[0] == "commit") apply_commit(command[1]);
     return nullptr;
+  }
+
+  /// Returns the message's offset.
+  std::size_t apply_send(const std::string& key, const Json& message) {
+    std::vector<Json>& log = messages_[key];
+    log.push_back(message);
+    return log.size() - 1;
+  }
+
+  void apply_commit(const Json& offsets) {
+    for (const auto& [key, offset] : offsets.items())
+      if (!is_committed(key, offset)) committed_[key] = offset;
   }
 
   bool is_committed(const std::string& key, Offset offset) const {

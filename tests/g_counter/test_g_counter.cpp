@@ -1,3 +1,5 @@
+#include <set>
+
 #include "g_counter/g_counter.hpp"
 #include "glomers/kv_models.hpp"
 #include "glomers/testing.hpp"
@@ -144,14 +146,20 @@ TEST_CASE("the last adds of a dead node are counted") {
   }
 }
 
-TEST_CASE("a read does not wait long for seq-kv") {
+TEST_CASE("a read falls back to the cached totals after 2 s, if the node has any") {
   TestCluster c(2, install<GCounter>());
   for (const std::string& id : c.ids()) c.request(id, add(1));
   c.run_for(1s);
   REQUIRE(read_counter(c, "n0") == 2);
   c.run_for(10s);
   c.cut("n0", "seq-kv");
+  c.ask("n0", {{"type", "read"}});  // whose fallback must not serve the next read early
+  c.run_for(500ms);
+  const Time start = c.now();
   CHECK(read_counter(c, "n0") == 2);
+  CHECK(c.now() == start + 2s);
+  c.restart("n0");
+  CHECK(c.request("n0", {{"type", "read"}}).is_null());
 }
 
 TEST_CASE("a read misses only the adds of the last second, on busy and on idle nodes") {
@@ -164,4 +172,81 @@ TEST_CASE("a read misses only the adds of the last second, on busy and on idle n
     const auto due = std::ranges::lower_bound(acknowledged, c.now() - 1s) - acknowledged.begin();
     for (const std::string& id : c.ids()) REQUIRE(read_counter(c, id) >= due);
   }
+}
+
+TEST_CASE("despite loss and pauses, a read misses only the last second, unless it has waited 2 s") {
+  TestCluster c(GENERATE(10, 25), install<GCounter>());
+  for (const std::string& id : c.ids()) read_counter(c, id);
+  c.disturb_links(1ms, 0.05);
+  std::set<std::int64_t> adds;
+  std::map<std::int64_t, Time> reads;  // when each was sent
+  std::vector<Time> acknowledged;
+  int fallbacks = 0;
+  for (std::size_t i = 0; i < 1000; ++i) {
+    adds.insert(c.ask("n0", add(1)));
+    reads[c.ask(c.ids()[i % c.ids().size()], {{"type", "read"}})] = c.now();
+    c.run_for(3ms);
+    if (i % 100 == 1) c.pause("n1");
+    if (i % 100 == 30) c.resume("n1");
+    c.run_for(37ms);
+    const auto count =
+        std::erase_if(adds, [&](std::int64_t id) { return c.reply_to(id) == add_ok; });
+    acknowledged.insert(acknowledged.end(), count, c.now());
+    std::erase_if(reads, [&](const auto& entry) {
+      const Json reply = c.reply_to(entry.first);
+      const Time sent = entry.second;
+      if (c.now() >= sent + 2s) {
+        ++fallbacks;
+        return true;
+      }
+      if (reply.is_null()) return false;
+      const auto due = std::ranges::lower_bound(acknowledged, sent - 1s) - acknowledged.begin();
+      REQUIRE(reply.at("value") >= due);
+      return true;
+    });
+  }
+  CHECK(fallbacks < 10);  // with 10 nodes, 175 if the timeout is a fixed second
+}
+
+TEST_CASE("a refresh that began before an outage does not serve the reads after it") {
+  TestCluster c(3, install<GCounter>());
+  c.set_latency(
+      [](const Message& m) -> Time { return m.body.value("key", "") == "n2" ? never / 2 : 1ms; });
+  c.ask("n0", {{"type", "read"}});
+  c.run_for(1s);
+  c.request("n1", add(100));
+  c.run_for(60s);
+  c.set_latency(1ms);
+  CHECK(read_counter(c, "n0") == 100);
+}
+
+TEST_CASE("a refresh takes two round trips and two messages per node, on a slow network too") {
+  const Time latency = GENERATE(1, 300) * 1ms;
+  TestCluster c(5, install<GCounter>());
+  for (const Time each : {Time(1ms), latency}) {
+    c.set_latency(each);
+    for (int i = 0; i < 20; ++i) c.request("n0", add(1));
+  }
+  c.run_for(1s);
+  const auto messages = c.message_count();
+  const Time start = c.now();
+  read_counter(c, "n0");
+  CHECK(c.now() - start == 4 * latency);
+  CHECK(c.message_count() - messages == 2 * 5 + 2);  // and the dummy write
+  const bool waits = c.reply_to(c.ask("n0", {{"type", "read"}})).is_null();
+  CHECK(waits == (4 * latency > 1s));
+}
+
+TEST_CASE("an add is refused if it exceeds 2^32, or would bring the node's total to 2^53") {
+  const std::int64_t max_delta = std::int64_t{1} << 32, max_total = (std::int64_t{1} << 53) - 1;
+  const TestNode::Service store = lin_kv_model();
+  store({"n0", "seq-kv", {{"type", "write"}, {"key", "n0"}, {"value", {max_total - 1, 1}}}});
+  TestNode t(install<GCounter>());
+  t.use("seq-kv", store);
+  t.init("n0", {"n0"});
+  CHECK(error_code(t.request(add(max_delta + 1))) == ErrorCode::malformed_request);
+  CHECK(error_code(t.request(add(max_delta))) == ErrorCode::abort);
+  CHECK(t.request(add(1)) == add_ok);
+  CHECK(error_code(t.request(add(1))) == ErrorCode::abort);
+  CHECK(t.request({{"type", "read"}}).at("value") == max_total);
 }

@@ -60,7 +60,7 @@ TEST_CASE("a send and a poll are bounded in bytes, and polls still return every 
   CHECK(offsets == Json({{"a", 3}, {"b", 1}, {"c", 1}}));
 }
 
-TEST_CASE("a consumer that moves to another node sees its commit at once") {
+TEST_CASE("commits are linearizable: a consumer that moves to another node sees its own") {
   TestCluster c(2, install<KafkaLog>());
   if (GENERATE(false, true)) c.cut("n0", "n1");
   for (std::size_t i = 0; i < 10; ++i) {
@@ -111,12 +111,14 @@ TEST_CASE("a malformed command of another node is refused") {
     const Json batch = {"s", 1, Json::array({command})};
     return t.request({{"type", "forward"}, {"page", 0}, {"batches", Json::array({batch})}}, "n1");
   };
-  for (const Json& command : {Json("x"), Json({"k"}), Json({1, 2}), Json({{"k", -1}})})
+  for (const Json& command :
+       {Json("x"), Json({"send", "k"}), Json({"send", 1, 2}), Json({"truncate", "k", 1}),
+        Json({"commit", 1}), Json({"commit", {{"k", -1}}})})
     CHECK(error_code(forward(command)) == ErrorCode::malformed_request);
-  CHECK(forward({"k", 1}).is_null());
+  CHECK(forward({"send", "k", 1}).is_null());
 }
 
-TEST_CASE("offsets are dense and messages are visible even if other nodes are dead") {
+TEST_CASE("offsets have no gaps, and a node that reaches lin-kv needs no other node") {
   TestCluster c(5, install<KafkaLog>());
   for (const std::string& id : c.ids()) c.request(id, send(id));
   for (const std::string id : {"n0", "n1", "n2"}) c.kill(id);
@@ -203,4 +205,39 @@ TEST_CASE("messages and commits survive in a snapshot") {
   CHECK(poll(c, "n0") == before);
   CHECK(c.request("n0", {{"type", "list_committed_offsets"}, {"keys", {"k"}}}).at("offsets") ==
         Json({{"k", 3}}));
+}
+
+TEST_CASE("sends are linearizable, even in a partition") {
+  TestCluster c(2, install<KafkaLog>());
+  if (GENERATE(false, true)) c.cut("n0", "n1");
+  for (std::size_t i = 0; i < 10; ++i) CHECK(c.request(c.ids()[i % 2], send(i)).at("offset") == i);
+}
+
+TEST_CASE("a poll misses only the last 15 ms and two round trips, and never more than a second") {
+  TestCluster c(2, install<KafkaLog>());
+  Time bound = 15ms + 2 * 2ms;
+  Random random(1);
+  SECTION("without loss") {}
+  SECTION("with loss") {
+    c.set_latency([&](const Message&) -> Time { return random.chance(0.1) ? never / 2 : 1ms; });
+  }
+  SECTION("after slow replies have inflated the estimate") {
+    c.set_latency(900ms);
+    poll(c, "n1");
+    c.run_for(5s);
+    c.set_latency(1ms);
+    bound = 1s;
+  }
+  for (std::size_t i = 1; i <= 50; ++i) {
+    if (i % 10 == 0) {  // a pause while n1 reads the tail
+      c.run_for(bound);
+      c.ask("n1", poll_all);
+      c.pause("n1");
+      c.run_for(2s);
+    }
+    c.request("n0", send(i));
+    c.run_for(bound);
+    c.resume("n1");
+    REQUIRE(poll(c, "n1").size() == i);
+  }
 }

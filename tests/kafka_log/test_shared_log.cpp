@@ -282,7 +282,7 @@ TEST_CASE("a node that has restarted or was cut off reads a snapshot instead of 
     if (restarts) c.restart("n1");
     const auto messages = c.message_count();
     CHECK(c.request("n1", get_list).at("list").size() == 500);
-    CHECK(c.message_count() - messages < 120);  // 200 without a snapshot
+    CHECK(c.message_count() - messages < 120);  // 169 without a snapshot
   }
 }
 
@@ -336,7 +336,7 @@ TEST_CASE("a restarted node loads the snapshot before that can include its batch
   };
   ListNode restarted("n1", with_late_cas_ok, 2, install_counter);
   CHECK(restarted.await(push("mine")).at("position") == 200);
-  CHECK(pages_read < 20);
+  CHECK(pages_read < 20);  // 199 without the snapshot
 }
 
 TEST_CASE("a batch that is in the snapshot is not applied again") {
@@ -374,7 +374,7 @@ TEST_CASE("partitions cost little, and afterwards all nodes follow one leader ag
   CHECK(cost_of_load(c, 300) < 2 * healthy);
   c.heal();
   cost_of_load(c, 200);
-  CHECK(cost_of_load(c, 300) < 1.1 * healthy);
+  CHECK(cost_of_load(c, 300) < 1.1 * healthy);  // 1.7 times if a loser does not probe
   CHECK(cost_of_load(c, 300) > 0.9 * healthy);
 }
 
@@ -496,6 +496,15 @@ TEST_CASE("a follower that lacks pages which its leader has forgotten reads them
   CHECK(reply.at("log").at("pages").size() == 1);
   follower.deliver("n0", reply);
   CHECK(follower.reply_to(follower.last_push).at("position") == 100);
+}
+
+TEST_CASE("a leader turns away a follower that needs the snapshot, but not twice in a row") {
+  ListNode leader("n0", lin_kv_model(), 1, install_counter);
+  for (int i = 0; i < 100; ++i) leader.await(push(std::string(10'000, 'x')));
+  for (const int position : {100, 102}) {
+    leader.ask(forward_of(batch("s", 1, {"behind"})), "n1");
+    CHECK(leader.await(push("x")).at("position") == position);
+  }
 }
 
 TEST_CASE("a malformed message from a peer is refused whole") {

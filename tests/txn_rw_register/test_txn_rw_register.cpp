@@ -174,5 +174,56 @@ TEST_CASE("a node that lacks many large pages prefers a snapshot of their size")
   c.run_for(11s);
   const auto messages = c.message_count();
   CHECK(c.request("n1", large).contains("txn"));
-  CHECK(c.message_count() - messages < 30);
+  CHECK(c.message_count() - messages < 30);  // 248 if it ignores the size of the pages
+}
+
+TEST_CASE("causal transactions are always available, even after a long pause") {
+  TestCluster c(2, install<CausalTransactions>());
+  c.pause("n0");
+  c.run_for(60s);
+  const std::int64_t id = c.ask("n0", txn({write(1, 5)}));
+  c.resume("n0");
+  CHECK(c.reply_to(id).contains("txn"));
+}
+
+TEST_CASE("serializable transactions are available while lin-kv is, and otherwise expire") {
+  TestCluster c(2, install<SerializableTransactions>());
+  c.kill("n0");
+  c.cut("n1", "lin-kv");
+  CHECK(c.request("n1", txn({write(1, 5)})).is_null());
+  c.heal();
+  CHECK(run(c, "n1", {read(1)})[0][2].is_null());
+}
+
+TEST_CASE("no transaction aborts because of a conflict, but causal ones can lose an update") {
+  const bool is_causal = GENERATE(true, false);
+  TestCluster c(2, is_causal ? install<CausalTransactions>() : install<SerializableTransactions>());
+  const std::int64_t first = c.ask("n0", txn({read(1), write(1, "a")}));
+  const std::int64_t second = c.ask("n1", txn({read(1), write(1, "b")}));
+  c.run_for(1s);
+  const bool read_the_same = c.reply_to(first).at("txn")[0] == c.reply_to(second).at("txn")[0];
+  CHECK(read_the_same == is_causal);
+}
+
+TEST_CASE("without other faults, a crash loses the writes of 120 ms and a network delay at most") {
+  const std::string crashed = GENERATE("n0", "n1");
+  const int writes = GENERATE(range(200, 212));
+  TestCluster c(2, install<CausalTransactions>());
+  for (int i = 0; i < writes; ++i) {
+    run(c, crashed, {write(1, i)});
+    c.run_for(10ms);
+  }
+  c.kill(crashed);
+  CHECK(run(c, crashed == "n0" ? "n1" : "n0", {read(1)})[0][2] >= writes - 13);
+}
+
+TEST_CASE("a transaction may have 9,000 small operations, and may read up to 4 MiB") {
+  for (const Install& program :
+       {install<CausalTransactions>(), install<SerializableTransactions>()}) {
+    TestCluster c(1, program);
+    CHECK(run(c, "n0", std::vector<Json>(9000, read(1))).size() == 9000);
+    run(c, "n0", {write(1, std::string(1'000'000, 'x'))});
+    CHECK(run(c, "n0", std::vector<Json>(4, read(1))).size() == 4);
+    CHECK(error_code(c.request("n0", txn(std::vector<Json>(5, read(1))))) == ErrorCode::abort);
+  }
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "glomers/services.hpp"
+
 namespace glomers::shared_log {
 namespace {
 
@@ -15,6 +17,9 @@ constexpr Time min_probe_timeout = 1s;
 /// this many failures in a row, a node appends by itself, and avoids that leader for a while.
 constexpr int max_failed_forwards = 5;
 constexpr Time avoidance_time = 10s;
+/// What a forward's timeout allows for its size. A batch crosses a link about six times, behind the
+/// batches of others, and a byte takes 0.8 us at 10 Mbit/s.
+constexpr Time forward_time_per_byte = 15us;
 /// How often a writer reads the mailbox: rarely on a fast network, and after each append on a slow
 /// one, where a node can afford few lost races.
 constexpr Time mailbox_interval = 333ms;
@@ -26,37 +31,34 @@ const std::string mailbox_key = log_key_prefix + "mailbox";
 
 }  // namespace
 
-Appender::Appender(Node& node, LogStore& store, StateMachine& state, Time linger,
-                   std::function<void()> wake)
-    : node_(node), store_(store), state_(state), linger_(linger), wake_(std::move(wake)) {
+Appender::Appender(Node& node, LogStore& store, StateMachine& state, Driver driver)
+    : node_(node), store_(store), state_(state), driver_(std::move(driver)) {
   node.on_init([this] { leader_ = node_.index(); });
   node.on_peer("forward", [this](const Message& request) { on_forward(request); });
   node.on_peer("probe", [this](const Message& request) {
     // A node whose round is overdue may be cut off from lin-kv, and must not attract followers.
-    if (round_started_at_ < node_.now() - probe_timeout()) return;
+    if (driver_.round_age() > probe_timeout()) return;
     node_.reply(request, {{"type", "probe_ok"}});
   });
 }
 
-void Appender::attempt(const std::function<void()>& done) {
+void Appender::attempt(const OnOutcome& done) {
   if (is_follower()) return forward(done);
   store_.append(pending_batches(), [this, done](bool succeeded) {
-    succeeded ? on_race_won() : on_race_lost();
-    done();
+    if (succeeded) {
+      on_race_won();
+      done(Outcome::won_race);
+    } else {
+      on_race_lost();
+      done(Outcome::lost_race);
+    }
   });
 }
 
-/// A node waits a round trip for its probes, or it would start a race or follow a follower.
-Time Appender::next_round_at() const {
-  if (probed_.empty() || *probed_.begin() > leader_) return next_round_at_;
-  return std::max(next_round_at_, sought_leader_at_ + store_.rtt().rto());
-}
-
-void Appender::end_round() {
+void Appender::on_caught_up() {
   std::erase_if(adopted_, [this](const auto& entry) { return state_.is_applied(entry.second); });
   answer_forwards();
   state_.trim_recent_pages(recent_bytes_per_node * node_.ids().size());
-  round_started_at_ = never;
 }
 
 Page Appender::pending_batches() const {
@@ -80,6 +82,12 @@ void Appender::seek_leader() {
   sought_leader_at_ = node_.now();
 }
 
+/// A node waits a round trip for its probes, or it would start a race or follow a follower.
+Time Appender::seeks_leader_until() const {
+  if (probed_.empty() || *probed_.begin() > leader_) return long_ago;
+  return sought_leader_at_ + store_.rtt().rto();
+}
+
 /// Follows the node if it answers. Only a lower index can replace a leader, so two nodes that reach
 /// each other never take turns, and forwards never go in circles.
 void Appender::probe(std::size_t index) {
@@ -90,12 +98,12 @@ void Appender::probe(std::size_t index) {
     if (!reply.ok() || index >= leader_) return;
     leader_ = index;
     node_.log("the leader is now " + node_.ids()[index]);
-    wake_();
+    driver_.wake();
   };
   node_.rpc(node_.ids()[index], {{"type", "probe"}}, on_reply, {.timeout = probe_timeout()});
 }
 
-void Appender::forward(const std::function<void()>& done) {
+void Appender::forward(const OnOutcome& done) {
   probe(state_.last_writer());  // it may be a better leader
   const Page batches = pending_batches();
   const auto on_reply = [this, batches, done, sent = node_.now()](const RpcResult& reply) {
@@ -105,18 +113,18 @@ void Appender::forward(const std::function<void()>& done) {
       for (const Page& page : segment.pages) state_.check(page);
     } catch (const std::exception& error) {
       on_forward_failed(error.what());
-      return store_.read_tail(done);  // the batches may have been appended all the same
+      return done(Outcome::unknown);
     }
     failed_forwards_ = 0;
     // A busy follower has no other way to notice that the network has become faster.
-    if (node_.now() - sent < store_.rtt().srtt()) store_.rtt().add(node_.now() - sent);
-    next_round_at_ = node_.now() + linger_;
-    state_.learn(segment);
-    if (state_.is_applied(batches)) return done();
-    store_.read_tail(done);  // the leader no longer has all the pages that this node lacks
+    if (node_.now() - sent < store_.rtt().srtt()) store_.measure_rtt();
+    state_.learn(segment);  // which leaves a gap if the leader has forgotten the missing pages
+    done(state_.is_applied(batches) ? Outcome::forwarded : Outcome::unknown);
   };
   const Json body = {{"type", "forward"}, {"batches", batches}, {"page", state_.open_page()}};
-  node_.rpc(node_.ids()[leader_], body, on_reply, {.timeout = forward_timeout()});
+  const Time transfer =
+      std::min<Time>(std::ssize(to_text(body)) * forward_time_per_byte, max_log_timeout);
+  node_.rpc(node_.ids()[leader_], body, on_reply, {.timeout = forward_timeout() + transfer});
 }
 
 void Appender::on_forward_failed(const std::string& reason) {
@@ -134,27 +142,40 @@ void Appender::on_forward(const Message& request) {
   Forward forward = {request, read_field<Page>(request.body, "batches"),
                      read_uint53(read_field(request.body, "page"), "page")};
   state_.check(forward.batches);
+  // A follower that needs the snapshot must load it before it includes the follower's batch (S3).
+  // But none is turned away twice in a row, or a slow one would starve.
+  const bool needs_snapshot = forward.open_page < state_.first_page_in_memory() &&
+                              state_.is_far_behind(state_.open_page() - forward.open_page);
+  if (needs_snapshot && !turned_away_.contains(request.src)) {
+    turned_away_.insert(request.src);
+    return send_pages(forward);
+  }
+  turned_away_.erase(request.src);
   adopt(forward.batches);
   forwards_[request.src] = std::move(forward);
   answer_forwards();
-  wake_();
+  driver_.wake();
 }
 
 /// Sends each follower whose batches are applied the pages that it lacks.
 void Appender::answer_forwards() {
   std::erase_if(forwards_, [this](const auto& entry) {
-    const auto& [request, batches, open_page] = entry.second;
-    if (!state_.is_applied(batches)) return false;
-    node_.reply(request, {{"type", "forward_ok"}, {"log", state_.applied_since(open_page)}});
+    if (!state_.is_applied(entry.second.batches)) return false;
+    send_pages(entry.second);
     return true;
   });
+}
+
+void Appender::send_pages(const Forward& forward) {
+  node_.reply(forward.request,
+              {{"type", "forward_ok"}, {"log", state_.applied_since(forward.open_page)}});
 }
 
 /// A forward takes up to three round trips: its own, the leader's append that is in progress, and
 /// the next one. Two more allow for contention. If the timeout is too short, the follower merely
 /// finds the same leader again.
 Time Appender::forward_timeout() const {
-  return linger_ +
+  return driver_.linger +
          std::min(timeout_slack + store_.rtt().rto() + 4 * store_.rtt().srtt(), max_log_timeout);
 }
 
@@ -166,10 +187,7 @@ Time Appender::probe_timeout() const {
 
 void Appender::on_race_won() {
   appended_at_ = node_.now();
-  if (node_.ids().size() == 1) return;  // there are no other nodes to wait for
-  read_mailbox();
-  // The winner's rounds are longer than the loser's, so the loser soon finds a gap between them.
-  next_round_at_ = node_.now() + linger_ + (is_contended() ? store_.rtt().srtt() / 2 : 0s);
+  if (node_.ids().size() > 1) read_mailbox();
 }
 
 void Appender::on_race_lost() {
@@ -178,7 +196,6 @@ void Appender::on_race_lost() {
     lin_kv(node_).write(mailbox_key, pending_batches(), [](const RpcResult&) {});
   for (std::size_t index = 0; index < node_.index(); ++index) probe(index);
   contended_at_ = node_.now();
-  next_round_at_ = node_.now() + linger_;
 }
 
 /// Another writer that is still busy shows itself again within a few of its rounds.
@@ -204,7 +221,7 @@ void Appender::read_mailbox() {
     }
     contended_at_ = node_.now();
     adopt(batches.get());
-    wake_();
+    driver_.wake();
   });
 }
 

@@ -15,29 +15,43 @@ namespace glomers::shared_log {
 /// election. Nodes need not agree on a leader, and one that has none appends by itself.
 class Appender {
  public:
-  /// Calls `wake` when a round may be due: batches have arrived, or a leader is found.
-  Appender(Node& node, LogStore& store, StateMachine& state, Time linger,
-           std::function<void()> wake);
+  /// What an Appender needs from the SharedLog that drives it.
+  struct Driver {
+    std::function<void()> wake;       ///< called when batches have arrived, or a leader is found
+    std::function<Time()> round_age;  ///< 0 between rounds
+    Time linger;
+  };
+
+  enum class Outcome {
+    won_race,   ///< the batches are in the store's tail
+    lost_race,  ///< the store's tail is out of date
+    forwarded,  ///< the leader has appended the batches, and this node has applied them
+    unknown,    ///< the leader may have appended them; only lin-kv can tell
+  };
+  using OnOutcome = std::function<void(Outcome)>;
+
+  Appender(Node& node, LogStore& store, StateMachine& state, Driver driver);
   Appender(const Appender&) = delete;
   Appender& operator=(const Appender&) = delete;
 
   /// Whether this node's proposal, or a batch of another node, waits to be appended.
   bool has_batches() const { return !pending_batches().empty(); }
 
-  // A node works in *rounds*, each with at most one attempt to append.
-  Time next_round_at() const;
-  bool is_in_round() const { return round_started_at_ != never; }
-  void begin_round() { round_started_at_ = node_.now(); }
-  void end_round();
-
   /// Probes the first few nodes, unless this node already has a better leader.
   void seek_leader();
+  /// Until when an attempt should wait for the answers.
+  Time seeks_leader_until() const;
 
+  /// Whether another node has recently competed with this one for the tail.
+  bool is_contended() const;
   /// Whether attempt() would append to a tail that another node has probably changed.
   bool should_read_tail() const { return !is_follower() && is_contended(); }
 
-  /// Appends or forwards the batches. Afterwards, the store's tail may be ahead of the state.
-  void attempt(const std::function<void()>& done);
+  /// Appends or forwards the batches, once.
+  void attempt(const OnOutcome& done);
+
+  /// Answers the followers whose batches are now applied, and forgets those batches.
+  void on_caught_up();
 
  private:
   /// A follower's request, which is answered once its batches are applied.
@@ -52,26 +66,26 @@ class Appender {
 
   bool is_follower() const { return leader_ < node_.index(); }
   void probe(std::size_t index);
-  void forward(const std::function<void()>& done);
+  void forward(const OnOutcome& done);
   void on_forward_failed(const std::string& reason);
   void on_forward(const Message& request);
   void answer_forwards();
+  void send_pages(const Forward& forward);
   Time forward_timeout() const;
   Time probe_timeout() const;
 
   void on_race_won();
   void on_race_lost();
-  bool is_contended() const;
   void read_mailbox();
 
   Node& node_;
   LogStore& store_;
   StateMachine& state_;
-  const Time linger_;
-  const std::function<void()> wake_;
+  const Driver driver_;
 
   std::map<std::string, CommandBatch> adopted_;  ///< the batches of other nodes, by session
   std::map<std::string, Forward> forwards_;      ///< by follower
+  std::set<std::string> turned_away_;  ///< the followers whose last forward was not adopted
 
   std::size_t leader_ = 0;                     ///< an index; this node's own if it has no leader
   std::set<std::size_t> probed_;               ///< the nodes with an unanswered probe
@@ -79,8 +93,6 @@ class Appender {
   std::map<std::size_t, Time> avoided_until_;  ///< by node
   Time sought_leader_at_ = long_ago;
 
-  Time round_started_at_ = never;
-  Time next_round_at_ = long_ago;
   Time appended_at_ = long_ago;
   Time contended_at_ = long_ago;
   Time mailbox_read_at_ = long_ago;

@@ -1,9 +1,12 @@
 #include "glomers/shared_log/log_store.hpp"
 
-#include <algorithm>
+#include "glomers/services.hpp"
 
 namespace glomers::shared_log {
 namespace {
+
+const std::string tail_key = log_key_prefix + "tail";
+const std::string snapshot_key = log_key_prefix + "snapshot";
 
 std::string page_key(std::int64_t number) {
   return log_key_prefix + std::to_string(number);
@@ -12,7 +15,7 @@ std::string page_key(std::int64_t number) {
 }  // namespace
 
 LogStore::LogStore(Node& node, std::function<void(const Page&)> check)
-    : node_(node), kv_(lin_kv(node)), check_(std::move(check)) {}
+    : node_(node), kv_(node), check_(std::move(check)) {}
 
 // Appending.
 
@@ -26,14 +29,15 @@ void LogStore::append(const Page& batches, std::function<void(bool)> done) {
   next.writer = node_.index();
 
   const auto on_reply = [this, next, done, sent = node_.now()](const RpcResult& result) {
-    measure_rtt(sent);
     if (result.ok()) {
       set_tail(next, sent);
       store_closed_pages();
     }
     done(result.ok());
   };
-  kv_.cas(log_key_prefix + "tail", tail_, next, IfMissing::create, on_reply, until_reply());
+  Json cas = {{"type", "cas"}, {"key", tail_key}, {"from", tail_}, {"to", next}};
+  cas["create_if_not_exists"] = true;
+  kv_.call(std::move(cas), on_reply);
 }
 
 void LogStore::set_tail(const Segment& tail, Time seen_at) {
@@ -53,7 +57,8 @@ void LogStore::store_closed_pages() {
       else
         is_stored_.erase(number);
     };
-    kv_.write(page_key(number), tail_.page(number), on_reply, until_reply());
+    kv_.call({{"type", "write"}, {"key", page_key(number)}, {"value", tail_.page(number)}},
+             on_reply);
   }
 }
 
@@ -61,23 +66,25 @@ void LogStore::store_closed_pages() {
 
 /// Going on without a malformed value would corrupt the state, so this waits for its repair.
 template <class T>
-void LogStore::read(const std::string& key, std::optional<T> fallback, RetryPolicy policy,
+void LogStore::read(const std::string& key, std::optional<T> fallback,
                     const std::function<void(const T&)>& done) {
-  const auto on_reply = [=, this](const Result<T>& result) {
+  const auto on_reply = [=, this](const RpcResult& result) {
     if (result.failed_with(ErrorCode::key_does_not_exist)) {
       ensure(fallback.has_value(), "L2: a page is stored before it leaves the tail", key);
       return done(*fallback);
     }
+    T value;
     try {
-      check(result.get());
+      value = read_field<T>(result.get(), "value");
+      check(value);
     } catch (const std::exception& error) {
       node_.log("cannot use key " + key + " of lin-kv: " + error.what());
-      node_.after_detached(1s, [=, this] { read(key, fallback, policy, done); });
+      node_.after_detached(1s, [=, this] { read(key, fallback, done); });
       return;
     }
-    done(result.get());
+    done(value);
   };
-  kv_.read<T>(key, on_reply, policy);
+  kv_.call({{"type", "read"}, {"key", key}}, on_reply);
 }
 
 void LogStore::check(const Segment& segment) const {
@@ -86,11 +93,10 @@ void LogStore::check(const Segment& segment) const {
 
 void LogStore::read_tail(std::function<void()> done) {
   const auto on_read = [this, done, sent = node_.now()](const Segment& tail) {
-    measure_rtt(sent);
     set_tail(tail, sent);
     done();
   };
-  read<Segment>(log_key_prefix + "tail", Segment(), until_reply(), on_read);
+  read<Segment>(tail_key, Segment(), on_read);
 }
 
 void LogStore::read_pages(std::int64_t first, std::int64_t count,
@@ -98,7 +104,7 @@ void LogStore::read_pages(std::int64_t first, std::int64_t count,
   const auto pages = std::make_shared<std::vector<Page>>(count + 1);  // and an empty open page
   const auto missing = std::make_shared<std::int64_t>(count);
   for (std::int64_t i = 0; i < count; ++i)
-    read<Page>(page_key(first + i), std::nullopt, until_reply(count), [=, this](const Page& page) {
+    read<Page>(page_key(first + i), std::nullopt, [=, this](const Page& page) {
       (*pages)[i] = page;
       if (--*missing == 0) done({first, std::move(*pages), tail_.writer});
     });
@@ -107,31 +113,13 @@ void LogStore::read_pages(std::int64_t first, std::int64_t count,
 // Snapshots.
 
 void LogStore::write_snapshot(const Json& snapshot) {
-  kv_.write(log_key_prefix + "snapshot", snapshot, [](const RpcResult&) {});
+  lin_kv(node_).write(snapshot_key, snapshot, [](const RpcResult&) {});
 }
 
-void LogStore::read_snapshot(const Kv::ReadCallback<LogSnapshot>& done) {
-  kv_.read_or<LogSnapshot>(log_key_prefix + "snapshot", {}, done, until_reply(tail_.first_page));
-}
-
-// Timeouts.
-
-/// A request that was repeated may mean loss or distance, so it is no sample (Karn's algorithm). A
-/// small read that is sent only once tells the two apart.
-void LogStore::measure_rtt(Time sent) {
-  if (node_.now() - sent < until_reply().timeout) return rtt_.add(node_.now() - sent);
-  const auto on_reply = [this, pinged = node_.now()](const RpcResult& result) {
-    if (!result.failed_with(ErrorCode::timeout)) rtt_.add(node_.now() - pinged);
-  };
-  kv_.read<Json>(log_key_prefix + "ping", on_reply, {.timeout = max_log_timeout});
-}
-
-/// Many pages take longer than a round trip, and repeating the requests would only delay them more.
-/// So each adds a tenth of the slack, in which 100 kB pass a link of 100 Mbit/s.
-RetryPolicy LogStore::until_reply(std::int64_t pages) const {
-  const Time transfer = std::min<std::int64_t>(pages, INT32_MAX) * timeout_slack / 10;
-  const Time timeout = std::min(timeout_slack + rtt_.rto() + transfer, max_log_timeout);
-  return {RetryPolicy::unlimited, timeout, std::min(4 * timeout, max_log_timeout)};
+void LogStore::read_snapshot(std::function<void(const Json&)> done) {
+  kv_.call({{"type", "read"}, {"key", snapshot_key}}, [done](const RpcResult& result) {
+    done(result.ok() ? result.get().value("value", Json()) : Json(LogSnapshot()));
+  });
 }
 
 }  // namespace glomers::shared_log

@@ -4,16 +4,10 @@
 #include <map>
 #include <optional>
 
-#include "glomers/rtt_estimator.hpp"
-#include "glomers/services.hpp"
 #include "glomers/shared_log/log_format.hpp"
+#include "glomers/shared_log/retrying_client.hpp"
 
 namespace glomers::shared_log {
-
-/// What a timeout allows for a busy machine.
-constexpr Time timeout_slack = 100ms;
-/// Bounds the timeouts. Clients must not give up before their node gives up on a lost message.
-constexpr Time max_log_timeout = 2500ms;
 
 /// The log in lin-kv: a list of batches, cut into pages. Any number of nodes may use it at once.
 ///
@@ -36,6 +30,8 @@ class LogStore {
   /// The tail as this node last read or wrote it. It includes all appends before tail_seen_at().
   const Segment& tail() const { return tail_; }
   Time tail_seen_at() const { return tail_seen_at_; }
+  /// Whether that was at most a few timeouts ago.
+  bool is_tail_recent() const { return node_.now() <= tail_seen_at_ + 4 * kv_.timeout(); }
 
   // Only one call of these two may be in progress at a time.
 
@@ -51,26 +47,25 @@ class LogStore {
 
   /// A snapshot only saves reading pages, so it may be lost, or replaced by an older one.
   void write_snapshot(const Json& snapshot);
-  void read_snapshot(const Kv::ReadCallback<LogSnapshot>& done);
+  void read_snapshot(std::function<void(const Json& snapshot)> done);
 
   /// The round-trip time to lin-kv.
-  RttEstimator& rtt() { return rtt_; }
+  const RttEstimator& rtt() const { return kv_.rtt(); }
+  /// Takes another sample of it, at the cost of two small messages.
+  void measure_rtt() { kv_.ping(); }
 
  private:
   template <class T>
-  void read(const std::string& key, std::optional<T> fallback, RetryPolicy policy,
+  void read(const std::string& key, std::optional<T> fallback,
             const std::function<void(const T&)>& done);
   void check(const Page& page) const { check_(page); }
   void check(const Segment& segment) const;
   void set_tail(const Segment& tail, Time seen_at);
   void store_closed_pages();
-  void measure_rtt(Time sent);
-  RetryPolicy until_reply(std::int64_t pages = 0) const;
 
   Node& node_;
-  Kv kv_;
+  RetryingClient kv_;
   const std::function<void(const Page&)> check_;
-  RttEstimator rtt_;
   Segment tail_;
   Time tail_seen_at_ = long_ago;
   std::map<std::int64_t, bool> is_stored_;  ///< by page; false while the write is in progress

@@ -39,16 +39,31 @@ class SharedLog {
 
   /// Appends a command, and calls back with its result. Throws what Options::check throws, or
   /// malformed-request if the command is larger than max_value_bytes.
+  ///
+  /// If the current request expires (Node::has_expired) before the command is proposed, it is
+  /// dropped without a callback. A command that must outlive its request is submitted without one:
+  /// see Node::run_as_handler().
   void submit(Json command, Done done);
 
   /// Calls back once this node's state is recent: it lacks only commands of the last 15 ms and two
-  /// round trips to lin-kv before the call, and none older than a second. On a node that is busy
-  /// with commands, this takes no message. For a linearizable read, submit a command.
+  /// estimated round trips to lin-kv before the call, and none older than a second. On a node that
+  /// is busy with commands, this takes no message. For a linearizable read, submit a command. Like
+  /// a command, the read is dropped if its request expires.
   void read(std::function<void()> done);
 
  private:
   /// A node that catches up reads this many pages at once, and this many times more in each step.
   static constexpr std::int64_t read_ahead = 32;
+
+  /// A node works in *rounds*. Each reads the tail, appends, or does both, and then catches up.
+  enum class Phase {
+    between_rounds,
+    reading_tail,
+    appending,  ///< one attempt, and a read of the tail if its outcome is unknown
+    catching_up,
+  };
+
+  using Outcome = shared_log::Appender::Outcome;
 
   struct Submission {
     Json command;
@@ -56,28 +71,48 @@ class SharedLog {
     Done done;
   };
 
-  void start_round();
-  void run_round();
+  struct Reader {
+    Node::Request request;
+    std::function<void()> done;
+  };
+
+  void drop_expired();
+  void drop_expired_later();
+
+  void enter(Phase phase);
+  Time round_age() const;
+  void schedule_round();
+  void begin_round();
+  void read_tail(std::function<void()> next);
+  void append_or_catch_up();
   void append();
   void propose();
+  Time pause_after(Outcome outcome) const;
   void end_round();
   bool has_commands() const { return !waiting_.empty() || appender_.has_batches(); }
 
-  void catch_up(bool may_use_snapshot = true, std::int64_t max_pages = read_ahead);
+  void catch_up();
+  void fetch_missing(bool may_use_snapshot = true, std::int64_t max_pages = read_ahead);
   void read_snapshot();
   void read_pages(bool may_use_snapshot, std::int64_t max_pages);
   std::int64_t missing_pages() const { return store_.tail().first_page - state_.open_page(); }
-  std::size_t bytes_between_snapshots() const;
+  void save_snapshot_if_due();
 
   Node& node_;
+  const Time linger_;
   shared_log::StateMachine state_;
   shared_log::LogStore store_;
   shared_log::Appender appender_;
 
-  std::deque<Submission> waiting_;                      ///< for a proposal
-  std::multimap<Time, std::function<void()>> readers_;  ///< by the oldest state that they accept
-  Time up_to_date_at_ = long_ago;                       ///< all that the log had by then is applied
+  std::deque<Submission> waiting_;       ///< for a proposal
+  std::multimap<Time, Reader> readers_;  ///< by the oldest state that they accept
+  Time up_to_date_at_ = long_ago;        ///< all that the log had by then is applied
+  bool is_drop_scheduled_ = false;
+
+  Phase phase_ = Phase::between_rounds;
+  Time round_began_at_ = long_ago;
   Time round_ended_at_ = long_ago;
+  Time next_round_at_ = long_ago;
   TimerId round_timer_ = {};
 };
 

@@ -7,6 +7,9 @@
 namespace glomers::shared_log {
 namespace {
 
+/// A starting node reads the pages after the snapshot, so there should be few of them.
+constexpr std::size_t min_bytes_between_snapshots = 8 * page_bytes;
+
 std::int64_t last_batch(const Sessions& sessions, const std::string& session) {
   const auto found = sessions.find(session);
   return found == sessions.end() ? 0 : found->second;
@@ -131,6 +134,17 @@ bool StateMachine::restore(const LogSnapshot& snapshot) {
   recent_.clear();
   recent_bytes_ = bytes_since_snapshot_ = 0;
   return true;
+}
+
+/// The log grows by the size of a snapshot before the next, so snapshots cost about as many bytes
+/// as the log itself.
+std::size_t StateMachine::bytes_between_snapshots() const {
+  return std::max(min_bytes_between_snapshots, snapshot_bytes_);
+}
+
+/// Unless a node is this far behind, the snapshot may be older than its own state.
+bool StateMachine::is_far_behind(std::int64_t missing_pages) const {
+  return std::cmp_greater(missing_pages, 2 * bytes_between_snapshots() / last_page_bytes_);
 }
 
 }  // namespace glomers::shared_log

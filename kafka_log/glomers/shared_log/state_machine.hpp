@@ -61,6 +61,7 @@ class StateMachine {
 
   /// Returns the applied log from this page on or, if that is no longer in memory, the open page.
   Segment applied_since(std::int64_t page) const;
+  std::int64_t first_page_in_memory() const { return open_page() - std::ssize(recent_); }
   /// Forgets the oldest pages until the rest have at most this size.
   void trim_recent_pages(std::size_t max_bytes);
 
@@ -71,14 +72,15 @@ class StateMachine {
   /// includes the proposal, whose results it lacks. Throws what Application::load throws.
   bool restore(const LogSnapshot& snapshot);
 
-  std::size_t last_page_bytes() const { return last_page_bytes_; }
-  std::size_t snapshot_bytes() const { return snapshot_bytes_; }  ///< of the last one seen
-  std::size_t bytes_since_snapshot() const { return bytes_since_snapshot_; }
+  bool is_snapshot_due() const { return bytes_since_snapshot_ >= bytes_between_snapshots(); }
+  /// Whether a node that lacks this many pages should load the snapshot instead.
+  bool is_far_behind(std::int64_t missing_pages) const;
 
  private:
   void apply(const CommandBatch& batch);
   Outcome run(const Json& command);
   void close_page();
+  std::size_t bytes_between_snapshots() const;
 
   const Application application_;
   const std::string session_;
@@ -90,7 +92,7 @@ class StateMachine {
   std::deque<std::string> recent_;  ///< the pages before it, as text, which takes far less memory
   std::size_t recent_bytes_ = 0;
   std::size_t last_page_bytes_ = page_bytes;
-  std::size_t snapshot_bytes_ = 0;
+  std::size_t snapshot_bytes_ = 0;  ///< of the last one seen
   std::size_t bytes_since_snapshot_ = 0;
 };
 

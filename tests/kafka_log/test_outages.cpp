@@ -1,0 +1,135 @@
+// What a SharedLog does during a pause or an outage of lin-kv, and what it costs to return from
+// one.
+
+#include <cctype>
+
+#include "glomers/shared_log/shared_log.hpp"
+#include "glomers/testing.hpp"
+#include "tests/catch.hpp"
+
+using namespace glomers;
+
+namespace {
+
+/// Each callback that the log holds has a copy of this, and counts its call in it.
+using CallCount = std::shared_ptr<int>;
+
+/// Counts its commands, so its snapshots are small and frequent. Each command fills a page.
+class Tally {
+ public:
+  explicit Tally(Node& node, const CallCount& calls = std::make_shared<int>())
+      : log_(node, {.apply = [this](const Json&) { return ++count_; },
+                    .save = [this] { return count_; },
+                    .load = [this](const Json& state) { count_ = state; }}) {
+    const auto reply = [this, &node, calls](const Message& request) {
+      ++*calls;
+      node.reply(request, {{"type", "ok"}, {"count", count_}});
+    };
+    const Json command = std::string(shared_log::page_bytes, 'x');
+    node.on("increment", [=, this](const Message& request) {
+      log_.submit(command, [=](const Json&) { reply(request); });
+    });
+    node.on("increment_later", [=, this, &node](const Message& request) {
+      node.run_as_handler(nullptr, [&] { log_.submit(command, [](const Json&) {}); });
+      reply(request);
+    });
+    node.on("count", [=, this](const Message& request) { log_.read([=] { reply(request); }); });
+  }
+
+ private:
+  int count_ = 0;
+  SharedLog log_;
+};
+
+const Json increment = {{"type", "increment"}};
+const Json get_count = {{"type", "count"}};
+
+/// Sends 100 increments per second to each of these nodes.
+void keep_busy(TestCluster& c, const std::vector<std::string>& ids, Time span) {
+  for (const Time end = c.now() + span; c.now() < end; c.run_for(10ms))
+    for (const std::string& id : ids) c.ask(id, increment);
+}
+
+bool is_page_read(const Message& message) {
+  return message.type() == "read" && std::isdigit(message.body["key"].get<std::string>().back());
+}
+
+}  // namespace
+
+TEST_CASE("reads and commands whose requests have expired are dropped, even during an outage") {
+  const CallCount calls = std::make_shared<int>();
+  TestCluster c(1, install<Tally>(calls));
+  c.cut("n0", "lin-kv");
+  const auto copies = calls.use_count();
+  for (int i = 0; i < 200; ++i) {
+    c.ask("n0", i % 2 == 0 ? increment : get_count);
+    c.run_for(100ms);
+    REQUIRE(calls.use_count() - copies <= (default_reply_limit + 1s) / 100ms);
+  }
+  c.run_for(5s);
+  CHECK(calls.use_count() == copies);
+  c.heal();
+  CHECK(c.request("n0", get_count).at("count") == 0);
+  CHECK(*calls == 1);
+}
+
+TEST_CASE("requests that expire during a pause are dropped") {
+  const CallCount calls = std::make_shared<int>();
+  TestCluster c(1, install<Tally>(calls));
+  c.request("n0", increment);
+  c.pause("n0");
+  c.ask("n0", GENERATE(0, 1) == 0 ? increment : get_count);
+  c.run_for(5s);
+  c.resume("n0");
+  c.run_for(1s);
+  CHECK(*calls == 1);
+}
+
+TEST_CASE("a proposed batch, or a command without a request, is never dropped") {
+  TestCluster c(1, install<Tally>());
+  c.request("n0", get_count);
+  c.cut("n0", "lin-kv");
+  c.ask("n0", increment);  // proposed at once
+  c.ask("n0", increment);  // waits, and expires
+  c.ask("n0", {{"type", "increment_later"}});
+  c.run_for(60s);
+  c.heal();
+  c.run_for(1s);
+  CHECK(c.request("n0", get_count).at("count") == 2);
+}
+
+TEST_CASE("a node that is far behind after a pause loads the snapshot, and reads few pages") {
+  const std::string paused = GENERATE("n0", "n1");  // the leader, or its follower
+  const int offset_ms = GENERATE(0, 15, 30);        // within a round
+  const bool is_cut_off = GENERATE(false, true);
+  CAPTURE(paused, offset_ms, is_cut_off);
+  TestCluster c(2, install<Tally>());
+  int pages_read = 0;
+  c.set_latency([&](const Message& message) {
+    pages_read += message.src == paused && is_page_read(message);
+    return 10ms;
+  });
+  keep_busy(c, c.ids(), 300ms);
+  c.run_for(offset_ms * 1ms);
+  c.pause(paused);
+  if (is_cut_off) c.cut("n0", "n1");
+  keep_busy(c, {paused == "n0" ? "n1" : "n0"}, 9s);
+  c.resume(paused);
+  const std::int64_t id = c.ask(paused, increment);
+  for (int i = 0; i < 200 && c.reply_to(id).is_null(); ++i) keep_busy(c, c.ids(), 10ms);
+  CHECK(c.reply_to(id).at("count") > 900);
+  // 410 if the leader does not turn it away, and 36 if it begins with 32 pages.
+  CHECK(pages_read < 15);
+}
+
+TEST_CASE("a writer that was paused does not replace a newer snapshot") {
+  TestCluster c(2, install<Tally>());
+  for (int i = 0; i < 7; ++i) c.request("n0", increment);
+  c.run_for(1s);
+  c.ask("n0", increment);  // makes a snapshot due
+  const bool is_paused = GENERATE(false, true);
+  if (is_paused) c.pause("n0");
+  keep_busy(c, {"n1"}, 1s);
+  c.resume("n0");
+  CHECK((c.log().find("n0: saves a snapshot at page 8\n") == std::string::npos) == is_paused);
+}
