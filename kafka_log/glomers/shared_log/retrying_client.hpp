@@ -4,7 +4,7 @@
 #include <map>
 
 #include "glomers/node.hpp"
-#include "glomers/rtt_estimator.hpp"
+#include "glomers/shared_log/rtt_estimator.hpp"
 
 namespace glomers::shared_log {
 

@@ -5,7 +5,7 @@
 
 #include "glomers/time.hpp"
 
-namespace glomers {
+namespace glomers::shared_log {
 
 /// Estimates a round-trip time and its variation as TCP does (RFC 6298), but starts from a small
 /// variation, and leaves the bounds of a timeout to the caller.
@@ -33,4 +33,4 @@ class RttEstimator {
   Time rttvar_ = 10ms;
 };
 
-}  // namespace glomers
+}  // namespace glomers::shared_log
