@@ -68,23 +68,25 @@ class ArrivalTimes {
   /// long.
   Time on_input(Time polled_at, Time slept, std::size_t bytes) {
     const Time previous_poll = std::exchange(last_poll_, polled_at);
-    if (backlog_ && now() > backlog_->deadline) backlog_.reset();
+    if (has_backlog_ && now() > backlog_.deadline) has_backlog_ = false;
     const bool was_stopped = now() > previous_poll + 3 * max_sleep;
-    if (was_stopped && bytes >= min_full_pipe_bytes && !backlog_)
+    if (was_stopped && bytes >= min_full_pipe_bytes && !has_backlog_) {
+      has_backlog_ = true;
       backlog_ = {previous_poll, now() + max_backlog_time};
+    }
     last_input_ = now();
-    if (backlog_) return backlog_->since;
+    if (has_backlog_) return backlog_.since;
     return slept <= max_sleep + max_wake_up_delay ? previous_poll + slept : previous_poll;
   }
 
   void on_silence(Time polled_at) {
     last_poll_ = polled_at;
-    if (now() >= last_input_ + max_backlog_gap) backlog_.reset();
+    if (now() >= last_input_ + max_backlog_gap) has_backlog_ = false;
   }
 
   /// The latest time at which a poll must return.
   Time poll_deadline() const {
-    return backlog_ ? last_input_ + max_backlog_gap : now() + max_sleep;
+    return has_backlog_ ? last_input_ + max_backlog_gap : now() + max_sleep;
   }
 
  private:
@@ -104,7 +106,8 @@ class ArrivalTimes {
 
   Time last_poll_{0};
   Time last_input_{0};
-  std::optional<Backlog> backlog_;
+  bool has_backlog_ = false;
+  Backlog backlog_ = {};
 };
 
 /// Waits for input until the deadline. Returns what poll() returns.

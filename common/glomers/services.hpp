@@ -98,6 +98,10 @@ class Kv {
       return read_value<T>(value.get(), "value");
     } catch (const RpcError& error) {
       return error;
+    } catch (const InvariantError&) {
+      throw;
+    } catch (const std::exception& error) {  // from the type's own from_json()
+      return RpcError(ErrorCode::crash, error.what());
     }
   }
 
