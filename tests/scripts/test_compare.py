@@ -10,7 +10,7 @@ build = pathlib.Path(sys.argv[1]).resolve()
 script = pathlib.Path(__file__).resolve().parents[2] / "scripts/compare.py"
 
 
-def compare(optimized, baseline, faults):
+def compare(optimized, baseline, faults, nodes="2"):
     """Runs one cell with these broadcast programs in the two roles. Returns the status and the misses."""
     with tempfile.TemporaryDirectory() as name:
         directory = pathlib.Path(name)
@@ -19,13 +19,13 @@ def compare(optimized, baseline, faults):
         (directory / "broadcast/broadcast").symlink_to(build / "broadcast" / optimized)
         (directory / "broadcast/simple_broadcast").symlink_to(build / "broadcast" / baseline)
         run = subprocess.run([script, "--build", directory, "--json", directory / "rows", "--modes", "broadcast",
-                              "--nodes", "2", "--latencies", "0", "--faults", faults, "--rates", "100"])
+                              "--nodes", nodes, "--latencies", "0", "--faults", faults, "--rates", "100"])
         return run.returncode, json.loads((directory / "rows").read_text())["misses"]
 
 
 # Seed 1 kills both nodes at the end, which leaves nothing to check.
 assert compare("broadcast", "simple_broadcast", "kill") == (0, [])
-assert compare("simple_broadcast", "broadcast", "none") == (1, ["messages"])
+assert compare("simple_broadcast", "broadcast", "none", nodes="25") == (1, ["messages"])
 assert compare("naive_broadcast", "naive_broadcast", "partition") == (1, ["valid"])
 
 sys.path.insert(0, str(script.parent))
