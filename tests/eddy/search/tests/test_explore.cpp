@@ -64,6 +64,7 @@ std::set<std::string> links_used(const std::string& schedule_text) {
   hooks.on_network_event = [&](const NetworkEvent& event) {
     const std::string& src = event.message.src;
     const std::string& dest = event.message.dest;
+    if (event.time < 50ms) return;  // the nodes greet each other before a fault can begin
     if (event.kind == NetworkEvent::Kind::received && event.time < 1s && src[0] == 'n' &&
         dest[0] == 'n')
       links.insert(src + " to " + dest);
@@ -150,8 +151,8 @@ TEST_CASE("a schedule that leaves nothing to judge is inconclusive") {
 
 TEST_CASE("a deaf node receives nothing from others, and a mute one sends nothing") {
   CHECK(links_used("regular") == std::set<std::string>{"n0 to n1", "n1 to n0"});
-  CHECK(links_used("2:deaf") != links_used("2:mute"));
-  CHECK(links_used("2:deaf").size() == 1);
+  CHECK(links_used("0:deaf") != links_used("0:mute"));
+  CHECK(links_used("0:deaf").size() == 1);
 }
 
 TEST_CASE("programs in any language are explored") {
