@@ -172,6 +172,9 @@ TEST_CASE("a race between requests to a service is shrunk to a few operations on
   options.latency_ms = 5;
   options.faults = {FaultKind::slow, FaultKind::reorder};
   options.nemesis_interval_s = 1;
+  // A seed that misses the race fails too, because these nodes do not share committed offsets.
+  while (!run_trial(options).result.first_anomaly().ends_with("poll-skip"))
+    REQUIRE(++options.seed < 10);
   const Shrunk smallest = shrunk(options);
   CHECK(smallest.operations <= 6);
   CHECK(smallest.test.node_count == 1);
