@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "glomers/ensure.hpp"
+
 namespace glomers {
 namespace {
 
@@ -56,6 +58,24 @@ RpcError RpcError::from_body(const Json& body) {
 
 Json RpcError::to_body() const {
   return {{"type", "error"}, {"code", static_cast<int>(code)}, {"text", what()}};
+}
+
+RpcError RpcError::from_current_exception() {
+  try {
+    throw;
+  } catch (const InvariantError&) {
+    throw;
+  } catch (const std::bad_alloc&) {
+    throw InvariantError("every allocation succeeds",
+                         "an allocation has failed: memory has run out, or a callback uses a "
+                         "dangling reference; try -fsanitize=address");
+  } catch (const RpcError& error) {
+    return error;
+  } catch (const std::exception& error) {
+    return {ErrorCode::crash, error.what()};
+  } catch (...) {
+    return {ErrorCode::crash, "unknown exception"};
+  }
 }
 
 bool RpcError::definite() const {

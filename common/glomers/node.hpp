@@ -87,7 +87,7 @@ class Node {
   /// init, or after a few seconds.
   void on_ready(std::function<void()> callback);
 
-  // Messages. These throw std::invalid_argument unless the body is an object.
+  // Messages. These throw std::invalid_argument unless the body is an object with a type.
 
   /// Replies to a request. A client gets only the first reply, and none once its request has
   /// expired. The log shows dropped replies, and requests that get none.
@@ -132,10 +132,10 @@ class Node {
 
   // The node's surroundings. The cluster is known from init on.
 
-  const std::string& id() const { return id_; }
-  const std::vector<std::string>& ids() const { return ids_; }  ///< of all nodes of the cluster
-  std::vector<std::string> peers() const;                       ///< ids() without this node
-  std::size_t index() const { return index_; }                  ///< this node's position in ids()
+  const std::string& id() const { return ids_[index()]; }
+  const std::vector<std::string>& ids() const;  ///< of all nodes of the cluster
+  std::vector<std::string> peers() const;       ///< ids() without this node
+  std::size_t index() const;                    ///< this node's position in ids()
 
   Time now() const { return now_; }
   Time wall_clock() const { return now_ + options_.wall_clock_offset; }  ///< since 1970

@@ -23,11 +23,13 @@ class Replies {
  public:
   using Results = std::map<std::string, Result<T>>;
 
-  /// Returns the callback for one request, which stores its result under this name.
+  /// Returns the callback for one request, which stores its result under this name. If several
+  /// requests share a name, an error is kept rather than a value.
   std::function<void(const Result<T>&)> expect(const std::string& name) {
     ++state_->pending;
     return [state = state_, name](const Result<T>& result) {
-      state->results.insert_or_assign(name, result);
+      if (!result.ok()) state->results.erase(name);
+      state->results.emplace(name, result);
       if (--state->pending == 0 && state->done) state->done(state->results);
     };
   }

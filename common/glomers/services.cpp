@@ -3,30 +3,11 @@
 #include <algorithm>
 
 namespace glomers {
-namespace {
-
-/// Returns what the function returns or throws, unless that must end the node.
-Result<Json> result_of(const std::function<Json()>& f) {
-  try {
-    return f();
-  } catch (const InvariantError&) {
-    throw;
-  } catch (const std::bad_alloc&) {
-    throw;
-  } catch (const RpcError& error) {
-    return error;
-  } catch (const std::exception& error) {
-    return RpcError(ErrorCode::crash, error.what());
-  } catch (...) {
-    return RpcError(ErrorCode::crash, "unknown exception");
-  }
-}
-
-}  // namespace
 
 void Kv::send_read(const Json& key, ReadCallback<Json> callback, RetryPolicy policy) {
   const auto on_reply = [callback = std::move(callback)](const RpcResult& reply) {
-    callback(reply.ok() ? result_of([&] { return read_field(reply.get(), "value"); }) : reply);
+    callback(reply.ok() ? result_of<Json>([&] { return read_field(reply.get(), "value"); })
+                        : reply);
   };
   policy.is_read_only = true;
   node_.rpc(service_, {{"type", "read"}, {"key", key}}, on_reply, policy);
@@ -57,7 +38,7 @@ void Kv::attempt(Update update) {
 }
 
 void Kv::write_back(const Update& update, const Json& current) {
-  const Result<Json> next = result_of([&] { return update.change(current); });
+  const Result<Json> next = result_of<Json>([&] { return update.change(current); });
   // Json's own comparison would confuse -1 with 2^64 - 1.
   if (!next.ok() || to_text(next.get()) == to_text(current)) return update.callback(next);
   const auto on_cas = [*this, update, next](const RpcResult& result) mutable {

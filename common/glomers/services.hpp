@@ -91,18 +91,20 @@ class Kv {
     Time started_at{0};  ///< of the last one
   };
 
+  /// Returns what the function returns or throws, unless that must end the node.
+  template <class T>
+  static Result<T> result_of(const std::function<T()>& f) {
+    try {
+      return f();
+    } catch (...) {
+      return RpcError::from_current_exception();
+    }
+  }
+
   template <class T>
   static Result<T> convert(const Result<Json>& value) {
     if (!value.ok()) return value.error();
-    try {
-      return read_value<T>(value.get(), "value");
-    } catch (const RpcError& error) {
-      return error;
-    } catch (const InvariantError&) {
-      throw;
-    } catch (const std::exception& error) {  // from the type's own from_json()
-      return RpcError(ErrorCode::crash, error.what());
-    }
+    return result_of<T>([&] { return read_value<T>(value.get(), "value"); });
   }
 
   void send_read(const Json& key, ReadCallback<Json> callback, RetryPolicy policy);

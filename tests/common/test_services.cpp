@@ -25,6 +25,10 @@ struct Client {
   Kv kv = lin_kv(t.node());
 };
 
+struct Unreadable {
+  friend void from_json(const Json&, Unreadable&) { throw std::out_of_range("unreadable"); }
+};
+
 /// Stores a result where a test can look at it.
 template <class T>
 auto store_in(std::optional<Result<T>>& result) {
@@ -198,18 +202,13 @@ TEST_CASE("an update calls back once, and retries only after a conflict") {
   }
 }
 
-TEST_CASE("a TestCluster has all three stores, and names an unknown destination") {
-  TestCluster c(1, [](Node& node) {
-    node.on("store", [&node](const Message& request) {
-      Replies<> replies;
-      for (Kv kv : {lin_kv(node), seq_kv(node), lww_kv(node)})
-        kv.write("k", 1, replies.expect("k"));
-      replies.then(
-          [&node, request](const auto& results) { node.reply(request, results.at("k").get()); });
-    });
-    node.on("misspell", [&node](const Message&) { node.send("lin_kv", {{"type", "read"}}); });
-  });
-  CHECK(c.request("n0", {{"type", "store"}}).at("type") == "write_ok");
-  CHECK_THROWS_WITH(c.ask("n0", {{"type", "misspell"}}), ContainsSubstring("destination 'lin_kv'"));
-  CHECK_THROWS_WITH(c.ask("n7", {{"type", "store"}}), "there is no node 'n7'");
+TEST_CASE("a read calls back even if the value's from_json() throws") {
+  Client c;
+  std::optional<RpcResult> written;
+  std::optional<Result<Unreadable>> result;
+  c.kv.write("k", 1, store_in(written));
+  c.kv.read<Unreadable>("k", store_in(result));
+  c.t.advance(0s);
+  REQUIRE(result);
+  CHECK(result->failed_with(ErrorCode::crash));
 }

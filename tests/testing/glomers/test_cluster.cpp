@@ -47,6 +47,7 @@ Json TestCluster::request(const std::string& node, Json body) {
 }
 
 void TestCluster::run_for(Time span) {
+  if (span < 0s || span == never) throw std::invalid_argument("run_for: the span is out of range");
   const Time deadline = now_ + span;
   while (run_next_event(deadline)) continue;
 }
@@ -95,6 +96,8 @@ void TestCluster::isolate(const std::string& id) {
 
 void TestCluster::send(Message message) {
   if (message.dest == client_id) {
+    if (message.in_reply_to().is_null())
+      throw std::invalid_argument("a client takes only replies, but got " + to_line(message));
     const std::int64_t id = message.in_reply_to();
     message.body.erase("in_reply_to");
     replies_[id] = std::move(message.body);
@@ -109,7 +112,7 @@ void TestCluster::send(Message message) {
   const int copies = is_between_nodes && random_.chance(fault_probability_) ? 2 : 1;
   const auto sent = std::make_shared<Message>(std::move(message));
   for (int i = 0; i < copies; ++i)
-    events_.at(now_ + latency_(*sent), [this, sent] { deliver(*sent); });
+    events_.at(add_delay(now_, latency_(*sent)), [this, sent] { deliver(*sent); });
 }
 
 void TestCluster::deliver(const Message& message) {

@@ -22,14 +22,17 @@ Json TestNode::init(const std::string& id, const std::vector<std::string>& ids) 
 }
 
 std::int64_t TestNode::ask(Json body, const std::string& client) {
-  body["msg_id"] = ++last_msg_id_;
+  const std::int64_t msg_id = std::ssize(clients_) + 1;
+  clients_[msg_id] = client;
+  body["msg_id"] = msg_id;
   deliver(client, std::move(body));
-  return last_msg_id_;
+  return msg_id;
 }
 
 Json TestNode::reply_to(std::int64_t msg_id) const {
+  if (!clients_.contains(msg_id)) return nullptr;
   for (auto message = sent_.rbegin(); message != sent_.rend(); ++message) {
-    if (message->in_reply_to() != msg_id) continue;
+    if (message->in_reply_to() != msg_id || message->dest != clients_.at(msg_id)) continue;
     Json body = message->body;
     body.erase("in_reply_to");
     return body;
@@ -52,6 +55,7 @@ void TestNode::reply(const Message& request, Json body) {
 }
 
 void TestNode::advance(Time span) {
+  if (span < 0s || span == never) throw std::invalid_argument("advance: the span is out of range");
   collect();
   const Time end = now_ + span;
   for (auto due = host_.next_due(); due && *due <= end; due = host_.next_due()) {

@@ -81,7 +81,7 @@ class TestNode {
   Host host_{*node_};
   std::map<std::string, Service> services_;
   Time now_{0};
-  std::int64_t last_msg_id_ = 0;
+  std::map<std::int64_t, std::string> clients_;  ///< of each ask(), by msg_id
   std::vector<Message> sent_;
 };
 
@@ -111,13 +111,13 @@ class TestCluster {
 
   void run_for(Time span);
 
-  /// Messages that are sent from now on take this time.
+  /// Messages that are sent from now on take this time. This ends disturb_links().
   void set_latency(Time latency);
   /// The function is called once for each message.
   void set_latency(std::function<Time(const Message&)> latency);
 
-  /// They take a random time, and are lost or (between nodes) arrive twice, each with this
-  /// probability.
+  /// From now on, messages take a random time. With this probability one is lost, and with the
+  /// same probability one between nodes arrives twice.
   void disturb_links(Time mean_latency, double probability);
 
   /// Cuts the link between two nodes, or a node and a service, until heal(). Messages that are

@@ -1,0 +1,45 @@
+#include "glomers/services.hpp"
+#include "glomers/testing.hpp"
+#include "tests/catch.hpp"
+
+using namespace glomers;
+
+TEST_CASE("a TestCluster has all three stores") {
+  const auto store = GENERATE(&lin_kv, &seq_kv, &lww_kv);
+  TestCluster c(1, [store](Node& node) {
+    node.on("store", [&node, store](const Message& request) {
+      store(node).write("k", 1, [&node, request](const RpcResult& written) {
+        node.reply(request, written.get());
+      });
+    });
+  });
+  CHECK(c.request("n0", {{"type", "store"}}).at("type") == "write_ok");
+  c.set_latency(never);
+  CHECK(c.request("n0", {{"type", "store"}}).at("code") == ErrorCode::timeout);
+}
+
+TEST_CASE("a TestCluster names a destination that cannot be right") {
+  TestCluster c(1, [](Node& node) {
+    node.on("send", [&node](const Message& request) {
+      node.send(request.body.at("to"), {{"type", "read"}});
+    });
+  });
+  const auto send_to = [&](const char* dest) { c.ask("n0", {{"type", "send"}, {"to", dest}}); };
+  CHECK_THROWS_WITH(send_to("lin_kv"), ContainsSubstring("destination 'lin_kv'"));
+  CHECK_THROWS_WITH(send_to("c1"), ContainsSubstring("a client takes only replies"));
+  CHECK_THROWS_WITH(c.ask("n7", {{"type", "send"}}), "there is no node 'n7'");
+}
+
+TEST_CASE("a test cannot run for ever") {
+  CHECK_THROWS_AS(TestCluster(1, [](Node&) {}).run_for(never), std::invalid_argument);
+  CHECK_THROWS_AS(TestNode().advance(never), std::invalid_argument);
+}
+
+TEST_CASE("a TestNode does not take the reply to a peer for the reply to a client") {
+  TestNode t([](Node& node) { node.on("wait", [](const Message&) {}); });
+  t.init("n0", {"n0", "n1"});
+  const auto waiting = t.ask({{"type", "wait"}});
+  t.deliver("n1", {{"type", "unknown"}, {"msg_id", waiting}});
+  CHECK(t.reply_to(waiting).is_null());
+  CHECK(t.take_sent_to("n1").size() == 1);
+}
