@@ -462,3 +462,15 @@ TEST_CASE("a partition leaves one line in the log for each change") {
     CHECK(c.log().find(line) == c.log().rfind(line));
   }
 }
+
+TEST_CASE("a node cannot append an entry that the other nodes would refuse") {
+  TestNode t;
+  std::vector<Json> delivered;
+  CausalBroadcast broadcast(
+      t.node(), {.deliver = [&](const auto& entry) { delivered.push_back(entry.value); },
+                 .check_entry = [](const Json& value) { read_value<int>(value, "entry"); }});
+  t.init("n0", {"n0", "n1"});
+  t.advance(5s);
+  CHECK_THROWS_AS(broadcast.append("x"), RpcError);
+  CHECK(delivered.empty());
+}

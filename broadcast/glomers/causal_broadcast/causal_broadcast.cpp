@@ -85,6 +85,7 @@ void CausalBroadcast::start() {
 
 void CausalBroadcast::append(const Json& value) {
   ensure(log_.has_value(), "entries are appended once the node is ready: see on_ready()");
+  if (options_.check_entry) options_.check_entry(value);  // or no peer would take our batches
   const EntryId id = log_->append(value);
   on_growth(node_.index());
   set_timers();

@@ -35,7 +35,7 @@ class CausalBroadcast {
     /// together are ordered only within each log. May call append() and erase(). If it throws, the
     /// entry still counts as delivered.
     std::function<void(const Entry&)> deliver;
-    /// Throws if another node's entry is malformed. The whole batch is then refused.
+    /// Throws if an entry is malformed, in the same way on every node. Its whole batch is refused.
     std::function<void(const Json&)> check_entry = nullptr;
     /// The time between the hub's batches. An entry takes two hops, and waits up to one interval at
     /// the hub and up to a quarter of one at its author. Above a second, timeouts grow with it.
@@ -47,7 +47,7 @@ class CausalBroadcast {
   CausalBroadcast(const CausalBroadcast&) = delete;
   CausalBroadcast& operator=(const CausalBroadcast&) = delete;
 
-  /// Appends to this node's log. The node must be ready.
+  /// Appends to this node's log. The node must be ready. Throws what `check_entry` throws.
   void append(const Json& value);
 
   /// Compacts a log: this node forgets the entry and does not pass it on. The entry must be

@@ -61,6 +61,7 @@ bool Link::can_apply(const Batch& batch) const {
 
 void Link::apply(const Batch& batch, Entries& added) {
   ensure(batch.from == peer_ && batch.base <= copied_, "B2: a batch is applied only to its base");
+  ensure(!batch.to || batch.to == log_.own_id(), "B2: a batch is applied only by its addressee");
   for (const Run& run : batch.runs) {
     log_.merge(run, added);
     omitted_[run.log] = std::max(omitted_[run.log], run.last());
