@@ -17,6 +17,9 @@ tests=tests/eddy/report/browser # its Playwright is the last that runs on Debian
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 build/eddy suite "$tests/runs.txt" --lockstep --store "$work" || (($? <= 2))
+# A suite does not shrink its parts.
+build/eddy test -w broadcast --bin build/tests/eddy/broken_node --lockstep --seed 1 --time-limit 5 \
+  --node-count 3 --nemesis partition --store "$work/latest/broadcast-invalid" -- --bug none || (($? == 1))
 export REPORTS=$work/reports
 mkdir "$REPORTS"
 for run in "$work"/latest/*/latest; do ln -s "$run" "$REPORTS/$(basename "$(dirname "$run")")"; done
