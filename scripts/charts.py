@@ -11,7 +11,7 @@ from compare import MODES, ROOT, Cell, measure
 # No background, and colours that have enough contrast on both white and black.
 CHART_STYLE = """
 set terminal svg size 760,320 dynamic font "sans-serif,14" noenhanced
-set linetype 1 linecolor "#d9730d" linewidth 2.5 pointtype 5 pointsize 0.5
+set linetype 1 linecolor "#d9730d" linewidth 2.5 pointtype 4 pointsize 1
 set linetype 2 linecolor "#2f81f7" linewidth 2.5 pointtype 7 pointsize 0.5
 set linetype 3 linecolor "#2ea043" linewidth 2.5 pointtype 9 pointsize 0.6
 grey = "#7d8590"
@@ -29,7 +29,6 @@ set multiplot layout 1,2
 PUBLISHED_BROADCASTS = [("A", 11.79, 84, 105), ("B", 23.38, 181, 207), ("C", 7.75, 333, 533),
                         ("D", 11.99, 386, 505), ("E", 1.99, 339, 678), ("F", 1.92, 764, 1087)]
 BROADCAST_LIMITS = [('"limit of 3d"', 30, 400, 600), ('"limit of 3e"', 20, 1000, 2000)]
-PUBLISHED_LOGS = [("A", 3.17, None, 0), ("B", 5.25, None, 0)]
 
 
 def plot(series):
@@ -58,7 +57,7 @@ def draw_cost(challenge, mode):
     draw(f"{challenge}/cost.svg", script)
 
 
-def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_range, default=None, limits=()):
+def draw_trade_off(challenge, mode, cell, option, values, panels, y_range, default, published=(), limits=()):
     """Plots messages against the figure of each panel, as the node's option varies.
     `panels` has the title and the step of each figure's axis. `limits` are points like those of `published`."""
     def point(label, program):
@@ -72,7 +71,7 @@ def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_r
               'set ylabel "messages per operation"; set offsets graph 0.05, graph 0.12; set autoscale xfix\n')
     for column, (title, step) in enumerate(panels.values(), 2):
         def rows(points):
-            return [(each[column], each[1], each[0]) for each in points if each[column] is not None]
+            return [(each[column], each[1], each[0]) for each in points]
         script += f'set xlabel "{title}"; set xtics {step}\n' + plot([
             ('using 1:2:(0):1:(0.01):2 with boxxyerror dashtype 2 linewidth 1 linecolor rgb grey notitle',
              rows(limits)),
@@ -82,7 +81,7 @@ def draw_trade_off(challenge, mode, cell, option, values, panels, published, y_r
              rows(each for each in ours if each[0] == default)),
             ('with points linetype 1 title "simple"', rows(simple)),
             ('with points linetype 3 title "published"', rows(published)),
-            ('with labels left offset 0.9,0.4 font ",11" textcolor rgb grey notitle', rows(ours + published))])
+            ('with labels left offset 0.9,0.4 font ",11" textcolor rgb grey notitle', rows([*ours, *published]))])
     draw(f"{challenge}/latency.svg", script)
 
 
@@ -95,11 +94,11 @@ def main():
     draw_trade_off("broadcast", MODES["broadcast"], Cell(100, "none", 25, 100, 1, "1n"),
                    "--interval-ms", [100, 250, 500, 1300],
                    {"stable_p50_ms": ("median latency (ms)", 200), "staleness_ms": ("maximum latency (ms)", 500)},
-                   PUBLISHED_BROADCASTS, "[0.5:45]", default=250, limits=BROADCAST_LIMITS)
+                   "[0.5:45]", default=250, published=PUBLISHED_BROADCASTS, limits=BROADCAST_LIMITS)
     draw_trade_off("kafka_log", MODES["kafka"], Cell(1000, "none", 2, 0, 1), "--linger-ms", [0, 2, 3, 4, 8],
                    {"write_p50_ms": ("median latency of a send (ms)", 2),
-                    "staleness_ms": ("worst lag of a poll (ms)", 5)},
-                   PUBLISHED_LOGS, "[0.5:8]")
+                    "operations_per_s": ("throughput (operations per second)", 100)},
+                   "[0.5:8]", default=2)
     for challenge, mode in [("broadcast", "broadcast"), ("g_counter", "counter"), ("kafka_log", "kafka"),
                             ("txn_rw_register", "txn")]:
         draw_cost(challenge, MODES[mode])

@@ -29,6 +29,7 @@ import subprocess
 import sys
 import tempfile
 
+TIME_LIMIT_S = 20
 MAX_MESSAGE_RATIO = 2
 MAX_BYTE_RATIO = 4
 MAX_OK_SHORTFALL = 0.02
@@ -94,8 +95,8 @@ def parse_arguments():
 def eddy_command(build, program, cell):
     path, *node_options = program.command.split()
     command = [build / "eddy", "test", "--lockstep", "--no-shrink", "-w", program.workload, "--bin", build / path,
-               "--time-limit", 20, "--concurrency", cell.clients, "--rate", cell.rate, "--node-count", cell.nodes,
-               "--latency", cell.latency_ms, "--seed", cell.seed]
+               "--time-limit", TIME_LIMIT_S, "--concurrency", cell.clients, "--rate", cell.rate,
+               "--node-count", cell.nodes, "--latency", cell.latency_ms, "--seed", cell.seed]
     if program.model:
         command += ["--consistency-models", program.model]
     if cell.faults != "none":
@@ -174,6 +175,7 @@ def measure(build, program, cell):
             "stable_p50_ms": (results["workload"].get("stable-latencies") or {}).get("0.5"),
             "ok_fraction": results["availability"]["ok-fraction"],
             "operations": results["stats"]["count"],
+            "operations_per_s": results["stats"]["count"] / TIME_LIMIT_S,
             "command": shlex.join(command)}
 
 
