@@ -30,7 +30,8 @@ class Tally {
       log_.submit(command, [=](const Json&) { reply(request); });
     });
     node.on("increment_later", [=, this, &node](const Message& request) {
-      node.run_as_handler(nullptr, [&] { log_.submit(command, [](const Json&) {}); });
+      node.run_as_handler(nullptr,
+                          [&] { log_.submit(command, [calls](const Json&) { ++*calls; }); });
       reply(request);
     });
     node.on("count", [=, this](const Message& request) { log_.read([=] { reply(request); }); });
@@ -102,7 +103,8 @@ TEST_CASE("a node that is far behind after a pause loads the snapshot, and reads
   const std::string paused = GENERATE("n0", "n1");  // the leader, or its follower
   const int offset_ms = GENERATE(0, 15, 30);        // within a round
   const bool is_cut_off = GENERATE(false, true);
-  CAPTURE(paused, offset_ms, is_cut_off);
+  const int pause_s = GENERATE(2, 9);  // its clients still wait, or have left
+  CAPTURE(paused, offset_ms, is_cut_off, pause_s);
   TestCluster c(2, install<Tally>());
   int pages_read = 0;
   c.set_latency([&](const Message& message) {
@@ -113,13 +115,41 @@ TEST_CASE("a node that is far behind after a pause loads the snapshot, and reads
   c.run_for(offset_ms * 1ms);
   c.pause(paused);
   if (is_cut_off) c.cut("n0", "n1");
-  keep_busy(c, {paused == "n0" ? "n1" : "n0"}, 9s);
+  keep_busy(c, {paused == "n0" ? "n1" : "n0"}, pause_s * 1s);
   c.resume(paused);
   const std::int64_t id = c.ask(paused, increment);
   for (int i = 0; i < 200 && c.reply_to(id).is_null(); ++i) keep_busy(c, c.ids(), 10ms);
-  CHECK(c.reply_to(id).at("count") > 900);
+  CHECK(c.reply_to(id).at("count") > 100 * pause_s);
   // 410 if the leader does not turn it away, and 36 if it begins with 32 pages.
   CHECK(pages_read < 15);
+}
+
+TEST_CASE("a snapshot may include a node's proposal only if nobody waits for its result") {
+  const bool has_request = GENERATE(true, false);
+  const CallCount calls = std::make_shared<int>();
+  TestCluster c(3, install<Tally>(calls));
+  int pages_read = 0;
+  c.set_latency([&](const Message& message) {
+    pages_read += message.src == "n2" && is_page_read(message);
+    return 10ms;
+  });
+  keep_busy(c, c.ids(), 300ms);
+  c.run_for(1s);
+  c.pause("n0");  // the leader, which appends the next command only when it resumes
+  c.ask("n2", has_request ? increment : Json{{"type", "increment_later"}});
+  c.pause("n2");
+  keep_busy(c, {"n1"}, 9s);
+  c.cut_one_way("n0", "n2");
+  c.resume("n0");
+  keep_busy(c, {"n0", "n1"}, 1s);
+  c.run_for(1s);
+  *calls = 0;
+  c.resume("n2");
+  c.run_for(2s);
+  CHECK(*calls == (has_request ? 0 : 1));
+  CAPTURE(pages_read);
+  CHECK((pages_read < 15) == has_request);
+  CHECK(c.request("n2", increment).at("count") == 90 + 1 + 900 + 200 + 1);
 }
 
 TEST_CASE("a writer that was paused does not replace a newer snapshot") {

@@ -135,6 +135,9 @@ void SharedLog::propose() {
     bytes += footprint(commands.emplace_back(std::move(waiting_.front().command)));
     submissions.push_back(std::move(waiting_.front()));
   }
+  proposal_expires_at_ = long_ago;
+  for (const auto& [command, request, done] : submissions)
+    proposal_expires_at_ = std::max(proposal_expires_at_, request ? request->expires_at : never);
   const auto on_applied = [this, submissions, proposed_at = node_.now()](const auto& outcomes) {
     up_to_date_at_ = std::max(up_to_date_at_, proposed_at);
     for (std::size_t i = 0; i < outcomes.size(); ++i)
@@ -187,8 +190,9 @@ void SharedLog::read_snapshot() {
   node_.log("catches up on " + std::to_string(missing_pages()) + " pages");
   store_.read_snapshot([this](const Json& snapshot) {
     std::int64_t max_pages = read_ahead;
+    const bool may_skip_proposal = node_.now() >= proposal_expires_at_;
     try {
-      if (state_.restore(snapshot.get<LogSnapshot>()))
+      if (state_.restore(snapshot.get<LogSnapshot>(), may_skip_proposal))
         node_.log("loaded the snapshot at page " + std::to_string(state_.open_page()));
       else if (state_.proposal())
         max_pages = pages_to_proposal;

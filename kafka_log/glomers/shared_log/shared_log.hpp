@@ -41,8 +41,8 @@ class SharedLog {
   /// malformed-request if the command is larger than max_value_bytes.
   ///
   /// If the current request expires (Node::has_expired) before the command is proposed, it is
-  /// dropped without a callback. A command that must outlive its request is submitted without one:
-  /// see Node::run_as_handler().
+  /// dropped. If it expires later, the command takes effect, but the callback may not run. A
+  /// command that must outlive its request is submitted without one: see Node::run_as_handler().
   void submit(Json command, Done done);
 
   /// Calls back once this node's state is recent: it lacks only commands of the last 15 ms and two
@@ -107,6 +107,7 @@ class SharedLog {
   std::deque<Submission> waiting_;       ///< for a proposal
   std::multimap<Time, Reader> readers_;  ///< by the oldest state that they accept
   Time up_to_date_at_ = long_ago;        ///< all that the log had by then is applied
+  Time proposal_expires_at_ = never;     ///< from then on, no client waits for its results
   bool is_drop_scheduled_ = false;
 
   Phase phase_ = Phase::between_rounds;

@@ -124,11 +124,14 @@ Json StateMachine::save() {
 }
 
 /// The snapshot may include a part of its open page. S2 then skips those batches.
-bool StateMachine::restore(const LogSnapshot& snapshot) {
+bool StateMachine::restore(const LogSnapshot& snapshot, bool may_skip_proposal) {
   snapshot_bytes_ = to_text(snapshot).size();
   if (snapshot.open_page <= open_page()) return false;
-  if (last_batch(snapshot.sessions, session_) != last_batch(sessions_, session_)) return false;
+  const std::int64_t own_batch = last_batch(snapshot.sessions, session_);
+  const bool skips_proposal = may_skip_proposal && proposal_ && own_batch == proposal_->number;
+  if (own_batch != last_batch(sessions_, session_) && !skips_proposal) return false;
   application_.load(snapshot.state);
+  if (skips_proposal) proposal_.reset();
   sessions_ = snapshot.sessions;
   open_ = {.first_page = snapshot.open_page, .writer = open_.writer};
   recent_.clear();

@@ -69,8 +69,9 @@ class StateMachine {
   Json save();
 
   /// Skips to the snapshot, and returns true, unless the snapshot is older than the state, or
-  /// includes the proposal, whose results it lacks. Throws what Application::load throws.
-  bool restore(const LogSnapshot& snapshot);
+  /// includes the proposal, whose results it lacks. With `may_skip_proposal`, the proposal then
+  /// ends without its callback instead. Throws what Application::load throws.
+  bool restore(const LogSnapshot& snapshot, bool may_skip_proposal = false);
 
   bool is_snapshot_due() const { return bytes_since_snapshot_ >= bytes_between_snapshots(); }
   /// Whether a node that lacks this many pages should load the snapshot instead.
