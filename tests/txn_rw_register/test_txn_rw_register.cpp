@@ -227,3 +227,13 @@ TEST_CASE("a transaction may have 9,000 small operations, and may read up to 4 M
     CHECK(error_code(c.request("n0", txn(std::vector<Json>(5, read(1))))) == ErrorCode::abort);
   }
 }
+
+TEST_CASE("without faults, other nodes see a write within 150 ms and two network delays") {
+  TestCluster c(3, install<CausalTransactions>());
+  for (int i = 0; i < 500; ++i) {
+    run(c, "n1", {write(1, i)});
+    c.run_for(4ms);
+    const Json seen = run(c, "n2", {read(1)})[0][2];
+    if (i >= 100) REQUIRE(seen >= i - 152 / 4);
+  }
+}
