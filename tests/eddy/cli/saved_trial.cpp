@@ -189,6 +189,8 @@ class SavedTrial {
                                 "a short search found no failure without the faults that the "
                                 "challenges for {} never inject: {}",
                                 shrunk.workload, join(extra, ", "));
+    if (failure.notes.contains("weaker-tolerances") && !shrunk.has_fault(FaultSpec::kills))
+      std::cout << labeled_line("note", "this failure needs no crash, so keep --crash-tolerance");
     smallest.save();
     write_report(directory_);  // again, with a link to the smallest test
     smallest.show_details();

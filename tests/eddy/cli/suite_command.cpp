@@ -111,6 +111,9 @@ void prepare_part(const SuiteOptions& options, SuitePart& part) {
 }
 
 std::vector<SuitePart> read_parts(const SuiteOptions& options) {
+  require_usage(
+      options.table.empty() || (fs::exists(options.table) && !fs::is_directory(options.table)),
+      "there is no file '" + options.table + "'; to choose parts, use --only");
   std::vector<SuitePart> parts;
   std::set<std::string> all_names;
   for (const std::string& line :
@@ -264,8 +267,7 @@ int run_suite(const SuiteOptions& options) {
 
 RunCommand suite_command(CLI::App& app) {
   const auto options = std::make_shared<SuiteOptions>();
-  app.add_option("FILE", options->table, "lists one test per line (default: the Gossip Glomers)")
-      ->check(CLI::ExistingFile);
+  app.add_option("FILE", options->table, "lists one test per line (default: the Gossip Glomers)");
   app.add_option("--bin-dir", options->bin_dir,
                  "directory of programs named after workloads: kafka, unique_ids.py")
       ->check(CLI::ExistingDirectory);

@@ -225,8 +225,13 @@ std::set<std::size_t> main_losses(const Trial& trial, const MessageLog& log,
   for (const auto& [id, repeats] : shown)
     if (const LoggedMessage& message = log.messages()[id]; !message.lost.empty())
       by_distance.emplace(std::chrono::abs(message.sent - trial.began - Time(op.time_ns)), id);
-  std::set<std::size_t> ids;
+  // The types take turns, so that heartbeats do not crowd out the one loss that matters.
+  std::map<std::string, int> turns;
+  std::multimap<int, std::size_t> by_turn;
   for (const auto& [distance, id] : by_distance)
+    by_turn.emplace(turns[std::string(type_of(parse_json(log.messages()[id].body)))]++, id);
+  std::set<std::size_t> ids;
+  for (const auto& [turn, id] : by_turn)
     if (ids.size() < max_losses) ids.insert(id);
   return ids;
 }

@@ -35,11 +35,13 @@ class MessageBudget {
     const auto ops = static_cast<double>(operations);
     const double spent = static_cast<double>(++spent_) / factor_;
     if (spent > 50'000 + nodes_ * (1000 * seconds + 100 * ops)) return Status::exceeded;
-    const bool is_heavy = spent > std::max({1000.0, nodes_ * 50 * seconds, nodes_ * 25 * ops});
-    if (!is_heavy || spent_ < next_review_) return Status::within;
+    is_heavy_ = spent > std::max({1000.0, nodes_ * 50 * seconds, nodes_ * 25 * ops});
+    if (!is_heavy_ || spent_ < next_review_) return Status::within;
     next_review_ = spent_ + spent_ / 8;
     return Status::review;
   }
+
+  bool is_heavy() const { return is_heavy_; }
 
   /// Names the commonest message, and the commonest in the other direction. `quote` abbreviates
   /// their bodies. Requires that a message has been sent.
@@ -72,6 +74,7 @@ class MessageBudget {
   double factor_;
   std::uint64_t spent_ = 0;
   std::uint64_t next_review_ = 0;
+  bool is_heavy_ = false;
   std::map<std::tuple<std::string, std::string, std::string>, Tally>
       tallies_;  ///< by link and type
 };

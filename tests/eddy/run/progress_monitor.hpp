@@ -20,7 +20,8 @@ namespace eddy {
 /// exchange. It does not influence the trial.
 class ProgressMonitor {
  public:
-  /// `culprit` is empty unless virtual time passes at less than half the speed of real time.
+  /// `culprit` is empty unless the traffic is heavy, or virtual time passes at less than half the
+  /// speed of real time.
   using Show = std::function<void(const std::string& culprit)>;
 
   ProgressMonitor(const EventLoop& loop, const MessageBudget& budget, Show show)
@@ -40,7 +41,7 @@ class ProgressMonitor {
     const Clock::time_point now = Clock::now();
     if (now - shown_ < 500ms) return;
     const bool is_slow = 2 * (loop_.now() - virtual_shown_) < now - shown_;
-    if (is_slow && deliveries_ >= many_deliveries)
+    if ((is_slow || budget_.is_heavy()) && deliveries_ >= many_deliveries)
       show_("many messages, mostly " + budget_.commonest_exchange(quote_type));
     else if (is_slow && last_types_.contains(node))
       show_(fmt::format("{} {} after it received {}", node, activity, last_types_[node]));

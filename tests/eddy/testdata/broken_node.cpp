@@ -160,7 +160,7 @@ class BrokenNode {
     const bool is_blind = has("cas-ignores-from") || (has("blind-cas") && now_and_then());
     if (!is_blind && registers_[key] != request.body.at("from"))
       throw RpcError(ErrorCode::precondition_failed, "another value is there");
-    put(key, request.body.at("to"));
+    if (request.body.at("to") != 0 || !has("cas-ignores-zero")) put(key, request.body.at("to"));
     node_.reply(request, {{"type", "cas_ok"}});
   }
 
@@ -266,6 +266,7 @@ const std::vector<std::string>& bug_names() {
                                                  "stale-value",
                                                  "blind-cas",
                                                  "cas-ignores-from",
+                                                 "cas-ignores-zero",
                                                  "cas-creates",
                                                  "cas-needs-key",
                                                  "value-only-once",

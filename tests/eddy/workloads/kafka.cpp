@@ -192,8 +192,9 @@ class KafkaGenerator {
                         .value = keys_of(consumer.unread),
                         .extra = {{"seek-to-beginning", true}}}};
     // Maelstrom's polls commit the same offsets on every node, which hides any disagreement.
+    // In a strict test, only the first worker commits.
     Invocation poll = poll_invocation();
-    poll.final = is_strict_;
+    poll.final = is_strict_ && worker != 0;
     return FinalStep{poll, step == 2 ? Time(0) : random.between(0ms, 400ms)};
   }
 

@@ -29,12 +29,13 @@ void lin_kv_client(const Invocation& invocation, ClientPort& port, OnDone done) 
   send_request(port, invocation, {.body = std::move(body)}, done);
 }
 
-/// Returns one of Maelstrom's writes or compare-and-sets, which use only five values.
+constexpr std::uint64_t maelstrom_values = 5;
+
+/// Returns one of Maelstrom's writes or compare-and-sets.
 Invocation random_change(std::int64_t key, Random& random) {
-  constexpr std::uint64_t values = 5;
-  const std::uint64_t value = random.below(values);
+  const std::uint64_t value = random.below(maelstrom_values);
   if (random.below(3) == 0) return kv_operation("write", key, value);
-  return kv_operation("cas", key, Json::array({value, random.below(values)}));
+  return kv_operation("cas", key, Json::array({value, random.below(maelstrom_values)}));
 }
 
 /// Workers form groups of twice the number of nodes, and each group works on one key. As in
@@ -106,6 +107,9 @@ class StrictKvGenerator {
     if (value % 64 == 3) plain_key_ = next_key_++;
     if (value % 4 == 3) {
       Random own(draw);
+      // The key lives too briefly for many of Maelstrom's guesses to succeed.
+      if (const Json& seen = keys_[plain_key_].value; kind < 2 && !seen.is_null())
+        return kv_operation("cas", plain_key_, Json::array({seen, own.below(maelstrom_values)}));
       return kind < 4 ? kv_operation("read", plain_key_) : random_change(plain_key_, own);
     }
     if (kind == 0) return kv_operation("read", any_key);

@@ -23,6 +23,7 @@ TEST_CASE("a broken node fails a plain test, a strict test and fuzzing") {
                           {"kafka", "skipped-offset", "poll-skip"},
                           {"lin-kv", "stale-value", "not-linearizable"},
                           {"lin-kv", "cas-ignores-from", "not-linearizable"},
+                          {"lin-kv", "cas-ignores-zero", "no order of the operations"},
                           {"lin-kv", "cas-creates", "not-linearizable"},
                           {"lin-kv", "cas-needs-key", "the key exists"},
                           {"lin-kv", "value-only-once", "not-linearizable"},

@@ -82,6 +82,14 @@ TEST_CASE("a shortened trace keeps the lost messages") {
   for (const std::string& line : losses) eddy.expect_output(line);
 }
 
+TEST_CASE("a weaker crash tolerance is no cure for a failure that needs no crash") {
+  VerdictRunner eddy;
+  eddy.expect(1, lockstep_seed_1 +
+                     "-w g-counter --node-count 1 --rate 50 --time-limit 2 --nemesis kill "
+                     "--crash-tolerance durable --bin broken_node -- --bug set-of-deltas");
+  eddy.expect_output("this failure needs no crash");
+}
+
 TEST_CASE("shrinking does not slow the network down until another bug appears", "[.slow]") {
   NEEDS_TRACING();
   VerdictRunner eddy;
@@ -124,4 +132,10 @@ TEST_CASE("a suite leaves shrinking to the command that repeats a part") {
   const std::string output = eddy.text_of("store/latest/part/output.txt");
   CHECK(contains(output, "\nagain "));
   CHECK_FALSE(contains(output, "smallest"));
+}
+
+TEST_CASE("a part in place of a suite's file gets a hint") {
+  VerdictRunner eddy;
+  eddy.expect(254, "suite 3c");
+  eddy.expect_output("use --only");
 }
