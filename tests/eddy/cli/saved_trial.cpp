@@ -165,6 +165,7 @@ class SavedTrial {
   /// Shrinks the test, then saves and shows the result. Returns false if it no longer fails.
   /// Consumes `trial_`, so it must run in a process of its own.
   bool show_smallest() {
+    const bool has_blamed_crashes = trial_.result.notes.contains("weaker-tolerances");
     const bool needs_extra_faults = try_challenge_faults();
     const TrialResult failure = trial_.result;
     TestOptions shrunk = shrink(std::move(trial_), ProgressLine().callback());
@@ -189,7 +190,7 @@ class SavedTrial {
                                 "a short search found no failure without the faults that the "
                                 "challenges for {} never inject: {}",
                                 shrunk.workload, join(extra, ", "));
-    if (failure.notes.contains("weaker-tolerances") && !shrunk.has_fault(FaultSpec::kills))
+    if (has_blamed_crashes && !shrunk.has_fault(FaultSpec::kills))
       std::cout << labeled_line("note", "this failure needs no crash, so keep --crash-tolerance");
     smallest.save();
     write_report(directory_);  // again, with a link to the smallest test

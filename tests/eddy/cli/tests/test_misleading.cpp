@@ -84,9 +84,9 @@ TEST_CASE("a shortened trace keeps the lost messages") {
 
 TEST_CASE("a weaker crash tolerance is no cure for a failure that needs no crash") {
   VerdictRunner eddy;
-  eddy.expect(1, lockstep_seed_1 +
-                     "-w g-counter --node-count 1 --rate 50 --time-limit 2 --nemesis kill "
-                     "--crash-tolerance durable --bin broken_node -- --bug set-of-deltas");
+  eddy.expect(1, fuzz_seed_1 +
+                     "--lockstep -w g-counter --node-count 1 --nemesis kill --bin broken_node -- "
+                     "--bug set-of-deltas");
   eddy.expect_output("this failure needs no crash");
 }
 
