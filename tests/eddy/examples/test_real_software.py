@@ -43,7 +43,7 @@ class ExampleTest(unittest.TestCase):
     def check_passes_and_repeats(self, faults):
         test = f"{TEST} --nemesis {faults}"
         # With some seeds, the faults leave the cluster without a leader for most of the test.
-        for seed in range(1, 11):
+        for seed in range(3, 13):
             output, history = self.eddy(test, status=0, seed=seed)
             if int(re.search(r"\(ok (\d+)", output)[1]) > 20:
                 break

@@ -133,11 +133,15 @@ void TracedNode::prepare_to_resume(const TracedThread& resuming, Until until) {
   advance_clock();
 }
 
-void TracedNode::wake_soon() {
-  // A woken read or write must proceed now, or it would race with the next use of its pipe.
+/// A woken read, write or poll must proceed now, or it would race with the next use of its files.
+void TracedNode::finish_woken_calls() const {
   for (const auto& thread : threads_)
     if (thread->state() == ThreadState::blocked && thread->stops_after_call())
       while (thread->is_executing()) yield_to_nodes();
+}
+
+void TracedNode::wake_soon() {
+  finish_woken_calls();
   next_wake_ = std::min(next_wake_, now() + random_.between(Time(0), max_wake_delay));
 }
 
@@ -161,6 +165,7 @@ void TracedNode::use_disk(const std::function<void(Disk&)>& use) {
 }
 
 void TracedNode::write_input() {
+  finish_woken_calls();
   ProcessHost::write_input();
   wake_soon();
   for (const auto& thread : threads_) thread->end_short_sleep();

@@ -115,13 +115,17 @@ class TracedNode final : public ProcessHost {
   pid_t start_process(const NodeProgram& program, StandardStreams streams) override;
   int end_process(bool is_exiting) override;
 
+  void finish_woken_calls() const;
+
   // Each of these may unblock a thread that waits for the pipe.
   void write_input() override;
   void read_output() override {
+    finish_woken_calls();
     ProcessHost::read_output();
     wake_soon();
   }
   void read_log() override {
+    finish_woken_calls();
     ProcessHost::read_log();
     wake_soon();
   }
