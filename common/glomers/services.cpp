@@ -49,8 +49,8 @@ void Kv::write_back(const Update& update, const Json& current) {
       {.timeout = update.policy.timeout});
 }
 
-/// Without a random pause, the same writer could lose every race. The pause follows the duration of
-/// an attempt, so it suits any network. It does not grow, or newer requests would starve older
+/// Without a random pause, the losers of a race would collide again. The pause follows the duration
+/// of an attempt, so it suits any network. It does not grow, or newer requests would starve older
 /// ones.
 void Kv::back_off(const Update& update) {
   const RpcError gave_up(ErrorCode::timeout, "gave up updating key " + truncated(update.key) +

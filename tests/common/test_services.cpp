@@ -142,7 +142,8 @@ TEST_CASE("concurrent updates each take effect once, and no client starves") {
     }
   }
   CHECK(*values.rbegin() == std::ssize(values));
-  for (const std::string& id : c.ids()) CHECK(counts[id] > 30);  // without the pause, two get none
+  for (const std::string& id : c.ids()) CHECK(counts[id] > 30);
+  CHECK(c.message_count() < 10 * values.size());  // 12 per update without the pause
 }
 
 TEST_CASE("an update calls back once, and retries only after a conflict") {

@@ -120,7 +120,7 @@ TEST_CASE("a node that is far behind after a pause loads the snapshot, and reads
   const std::int64_t id = c.ask(paused, increment);
   for (int i = 0; i < 200 && c.reply_to(id).is_null(); ++i) keep_busy(c, c.ids(), 10ms);
   CHECK(c.reply_to(id).at("count") > 100 * pause_s);
-  // 410 if the leader does not turn it away, and 36 if it begins with 32 pages.
+  // 410 if the leader does not turn it away, and 34 if it begins with 32 pages.
   CHECK(pages_read < 15);
 }
 
@@ -147,8 +147,7 @@ TEST_CASE("a snapshot may include a node's proposal only if nobody waits for its
   c.resume("n2");
   c.run_for(2s);
   CHECK(*calls == (has_request ? 0 : 1));
-  CAPTURE(pages_read);
-  CHECK((pages_read < 15) == has_request);
+  CHECK((pages_read < 15) == has_request);  // it takes 432 to find the proposal
   CHECK(c.request("n2", increment).at("count") == 90 + 1 + 900 + 200 + 1);
 }
 
