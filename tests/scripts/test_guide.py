@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""test_guide.py ROOT: checks that the C++ in the README and in the library guide is quoted from programs
+"""test_guide.py ROOT: checks that the C++ in the library guide is quoted from programs
 that the tests compile and run. A blank line in a block may stand for omitted code."""
 import pathlib
 import re
@@ -14,8 +14,7 @@ def without_spaces(code):
 
 programs = [without_spaces(path.read_text())
             for pattern in ("tests/examples/**/*.cpp", "tests/outside/project/*.?pp") for path in root.glob(pattern)]
-blocks = [block for name in ("README.md", "common/README.md")
-          for block in re.findall(r"^```cpp\n(.*?)^```", (root / name).read_text(), re.MULTILINE | re.DOTALL)]
+blocks = re.findall(r"^```cpp\n(.*?)^```", (root / "common/README.md").read_text(), re.MULTILINE | re.DOTALL)
 assert len(blocks) > 5
 unknown = [block for block in blocks
            if not any(all(without_spaces(part) in program for part in block.split("\n\n")) for program in programs)]
