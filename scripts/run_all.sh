@@ -67,9 +67,7 @@ fi
 has_eddy || refuse "this tree has no tests/eddy. Run: scripts/run_all.sh --maelstrom"
 has_option() { [[ " ${eddy[*]} " == *" $1"[\ =]* ]]; }
 
-duration='2 minutes'
 if has_option --lockstep || has_option --simulate; then
-  duration='a minute'
   # This project's nodes promise more than the challenges ask.
   if ! has_option --program && ! has_option --bin-dir; then
     promises=(--quiescent --crash-tolerance survivors)
@@ -90,7 +88,7 @@ if [[ $solutions == simple ]]; then
 fi
 
 prepare() {
-  echo "eddy judges. All parts take about $duration, after the build. For Maelstrom, use --maelstrom."
+  echo "eddy judges. All parts take about a minute, after the build. For Maelstrom, use --maelstrom."
   "$root/scripts/build.sh" "${targets[@]}"
 }
 if has_option --json; then prepare >&2; else prepare; fi

@@ -19,7 +19,7 @@ expect() { # status, pattern of the whole output, argument...
   [[ $status == "$1" && $output == $2 ]] || { echo "run_all.sh ${*:3}: status $status: $output" && exit 1; }
 }
 
-expect 0 'eddy judges*minutes*--maelstrom*<build.sh eddy challenges>?<eddy suite>'
+expect 0 'eddy judges*minute*--maelstrom*<build.sh eddy challenges>?<eddy suite>'
 expect 0 'Maelstrom judges*<run_maelstrom.py --maelstrom a b --simple>' --maelstrom 'a b' --simple
 
 stand_in bin/maelstrom
