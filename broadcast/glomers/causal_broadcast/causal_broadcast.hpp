@@ -35,7 +35,7 @@ class CausalBroadcast {
     /// together are ordered only within each log. May call append() and erase(). If it throws, the
     /// entry still counts as delivered.
     std::function<void(const Entry&)> deliver;
-    /// Throws if an entry is malformed, in the same way on every node. Its whole batch is refused.
+    /// Throws if an entry is malformed, which rejects its whole batch. Must be deterministic.
     std::function<void(const Json&)> check_entry = nullptr;
     /// The time between the hub's batches. An entry takes two hops, and waits up to one interval at
     /// the hub and up to a quarter of one at its author. Above a second, timeouts grow with it.

@@ -68,9 +68,9 @@ class StateMachine {
   /// Returns a LogSnapshot.
   Json save();
 
-  /// Skips to the snapshot, and returns true, unless the snapshot is older than the state, or
-  /// includes the proposal, whose results it lacks. With `may_skip_proposal`, the proposal then
-  /// ends without its callback instead. Throws what Application::load throws.
+  /// Skips to the snapshot and returns true, unless it is older than the state. A snapshot that
+  /// includes the proposal lacks its results, so it is loaded only if `may_skip_proposal` is set;
+  /// the proposal's callback then never runs. Throws what Application::load throws.
   bool restore(const LogSnapshot& snapshot, bool may_skip_proposal = false);
 
   bool is_snapshot_due() const { return bytes_since_snapshot_ >= bytes_between_snapshots(); }
