@@ -64,7 +64,7 @@ class LogCluster : public TestCluster {
             node_count,
             [this, interval](Node& node) {
               const auto on_value = [this](const auto& id, const auto& v) { held_[id].insert(v); };
-              Host(node).keep(std::make_shared<LogNode>(node, interval, on_value));
+              return std::make_shared<LogNode>(node, interval, on_value);
             },
             seed) {
     run_for(10s);

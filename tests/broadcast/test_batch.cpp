@@ -36,11 +36,11 @@ struct Follower : FollowerState, TestNode {
           const auto check = [](const Json& value) {
             if (value.is_number()) throw_malformed("value", "must not be a number");
           };
-          const auto owner =
+          auto owner =
               std::make_shared<CausalBroadcast>(node, CausalBroadcast::Options{deliver, check});
-          Host(node).keep(owner);
           broadcast = owner.get();
           node.on("append", [this](const Message&) { broadcast->append("y"); });
+          return owner;
         }) {
     init("n1", {"n0", "n1", "n2"});
   }

@@ -362,7 +362,7 @@ TEST_CASE("with equal delays and a settled star, a value takes two hops and 1.25
     node.on("append", [&node, broadcast = broadcast.get()](const Message&) {
       broadcast->append(node.now().count());
     });
-    Host(node).keep(broadcast);
+    return broadcast;
   });
   c.set_latency(100ms);
   const auto load = [&](int entries) {

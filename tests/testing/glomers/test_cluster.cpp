@@ -157,12 +157,13 @@ void TestCluster::start(const std::string& id, Time clock_error) {
   Machine& machine = machine_of(id);
   const auto log = [this](const std::string& line) { log_ += line + '\n'; };
   machine.node = Host::make_node({random_.next(), start_of_2026 + clock_error, log});
-  install_(*machine.node);
+  machine.application = install_(*machine.node);
   ask(id, {{"type", "init"}, {"node_id", id}, {"node_ids", ids_}});
 }
 
 void TestCluster::kill(const std::string& id) {
   events_.cancel(machine_of(id).alarm);
+  machine_of(id).application.reset();  // first, because its destructor may use the node
   machine_of(id) = {};
 }
 

@@ -13,7 +13,7 @@ constexpr Time wall_clock_offset = 1704067200s;
 TestNode::TestNode(const Install& install, std::uint64_t seed)
     : node_(Host::make_node({seed, wall_clock_offset,
                              [this](const std::string& line) { log_lines_.push_back(line); }})) {
-  if (install) install(*node_);
+  application_ = install(*node_);
 }
 
 Json TestNode::init(const std::string& id, const std::vector<std::string>& ids) {
