@@ -6,8 +6,8 @@
 
 namespace glomers {
 
-/// The node has a bug, and its state can no longer be trusted. This error is never sent as a reply:
-/// it ends the node.
+/// The node has a bug, and its state can no longer be trusted. So this error is never sent as a
+/// reply, but ends the node.
 struct InvariantError : std::logic_error {
   InvariantError(const std::string& broken, const std::string& text)
       : std::logic_error(text), invariant(broken) {}

@@ -49,16 +49,16 @@ void Kv::write_back(const Update& update, const Json& current) {
       {.timeout = update.policy.timeout});
 }
 
-/// Without a random pause, the losers of a race would collide again. The pause follows the duration
-/// of an attempt, so it suits any network. It does not grow, or newer requests would starve older
-/// ones.
+/// Without a random back-off, the losers of a race would collide again. The back-off scales with
+/// the duration of an attempt, so it suits any network. It does not grow exponentially, because
+/// newer requests would then starve older requests.
 void Kv::back_off(const Update& update) {
   const RpcError gave_up(ErrorCode::timeout, "gave up updating key " + truncated(update.key) +
                                                  " after " + std::to_string(update.attempts) +
                                                  " conflicts");
   if (update.attempts == update.policy.attempts) return update.callback(gave_up);
-  const Time max_pause = std::max<Time>(node_.now() - update.started_at, 1ms);
-  node_.after(node_.random().between(0s, max_pause), [*this, update, gave_up]() mutable {
+  const Time max_wait = std::max<Time>(node_.now() - update.started_at, 1ms);
+  node_.after(node_.random().between(0s, max_wait), [*this, update, gave_up]() mutable {
     const Node::Request request = node_.current_request();
     if (request && node_.has_expired(*request)) return update.callback(gave_up);
     attempt(update);

@@ -162,7 +162,7 @@ void LogStore::save_snapshot_if_due() {
   unsaved_cost_ = 0;
   node_.log("saves a snapshot at slot " + std::to_string(state_.next_slot()));
   // If `save` throws, or the write is lost, the log goes on without this snapshot.
-  node_.run_as_handler(nullptr, [this] {
+  node_.with_request(nullptr, [this] {
     lin_kv(node_).write(snapshot_key, state_.snapshot(), [](const RpcResult&) {});
   });
 }

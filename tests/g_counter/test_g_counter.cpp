@@ -80,7 +80,7 @@ TEST_CASE("an add that expires while it waits is forgotten, but its delta counts
   Scripted t;
   t.ask(add(1));
   t.ask(add(2));
-  t.advance(default_reply_limit);
+  t.advance(default_reply_deadline);
   const auto fresh = t.ask(add(4));
   t.accept("cas");
   const Message cas = t.expect("cas");
@@ -204,7 +204,7 @@ TEST_CASE("a read that has expired does not start a refresh") {
   t.ask_read();
   t.advance(1s);
   t.ask_read();
-  t.advance(default_reply_limit);
+  t.advance(default_reply_deadline);
   t.accept("write");
   t.show_totals({{"n0", 0}, {"n1", 0}});
   CHECK(t.is_quiet());

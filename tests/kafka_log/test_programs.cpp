@@ -30,5 +30,5 @@ TEST_CASE("the simple log retries a send only while its client waits") {
     node.answer(cas, error_body(ErrorCode::precondition_failed));
     next = node.advance(100ms);
   }
-  CHECK(node.now == default_reply_limit);
+  CHECK(node.now == default_reply_deadline);
 }
