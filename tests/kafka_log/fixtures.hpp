@@ -17,7 +17,7 @@ class List {
       : log_(node, {.apply = [this](const Json& value) { return apply(value); },
                     .check = [](const Json& value) { read_value<std::string>(value, "value"); },
                     .save = [this] { return values_; },
-                    .load = [this](const Json& state) { values_ = state; }}) {
+                    .load = [this](const Json& state) { state.get_to(values_); }}) {
     node.on("push", [this, &node](const Message& request) {
       log_.submit(request.body.at("value"), [&node, request](const Json& position) {
         if (request.body.at("value") == "throw") throw std::runtime_error("as requested");
