@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests setup.sh and jobs.sh on imitated systems, whose programs are one-line scripts."""
+"""Tests the set-up scripts on imitated systems, whose programs are one-line scripts."""
 import os
 import shutil
 import subprocess
@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 SCRIPTS = Path(__file__).resolve().parents[2] / "scripts"
-LINUX = {"uname": "echo Linux", "c++": "", "cmake": "", "make": "", "python3": ""}  # no ninja
+LINUX = {"uname": "echo Linux", "c++": "", "cmake": "", "make": "", "python3": ""}  # no Ninja
 MAC = {**LINUX, "uname": "echo Darwin", "xcode-select": ""}
 DEBIAN = {**LINUX, "sudo": '"$@"'}
 
@@ -27,16 +27,49 @@ def run(script, programs, *arguments, **variables):
 
 
 class SetupTest(unittest.TestCase):
-    def test_goes_on_without_optional_packages(self):
+    def test_calls_sudo_only_if_both_ninja_and_make_are_missing(self):
+        system = {**DEBIAN, "apt-get": "", "sudo": 'echo sudo "$@"'}
+        del system["make"]
+        with tempfile.TemporaryDirectory() as prefix:
+            for header in "nlohmann/json.hpp", "catch2", "CLI/CLI.hpp":
+                Path(prefix, "include", header).mkdir(parents=True)
+            for tool in "make", "ninja":
+                self.assertEqual(run("setup.sh", {**system, tool: ""}, CMAKE_PREFIX_PATH=prefix), (0, ""))
+            self.assertIn("installing make ninja-build\n", run("setup.sh", system, CMAKE_PREFIX_PATH=prefix)[1])
+
+    def test_installs_missing_libraries(self):
+        output = run("setup.sh", {**DEBIAN, "apt-get": ""}, GLOMERS_PREFIXES="/nowhere")[1]
+        self.assertIn("installing nlohmann-json3-dev catch2 libcli11-dev\n", output)
+
+    def test_goes_on_without_the_libraries_that_cmake_can_download(self):
         for system in LINUX, MAC:
-            status, output = run("setup.sh", system)
+            status, output = run("setup.sh", system, GLOMERS_PREFIXES="/nowhere")
             self.assertEqual(status, 0)
-            self.assertRegex(output, r"\Asetup: missing, but optional.* ninja-build.*\n\Z")
+            self.assertIn("CMake will download them: nlohmann-json3-dev catch2 libcli11-dev", output)
+
+    def test_explains_how_to_replace_an_old_cmake(self):
+        for version, status in ("3.16.3", 1), ("3.22.1", 0), ("4.0.0", 0):
+            result = run("setup.sh", {**LINUX, "cmake": f"echo cmake version {version}"}, GLOMERS_INSTALL="no")
+            self.assertEqual(result[0], status)
+            self.assertEqual("needs CMake 3.22" in result[1] and "cmake.org" in result[1], status == 1)
+
+    def test_tells_a_mac_user_to_install_homebrew(self):
+        self.assertIn("https://brew.sh", run("setup.sh", MAC, "graphviz")[1])
+
+    def test_finds_the_keg_only_clang_of_homebrew(self):
+        with tempfile.TemporaryDirectory() as keg:
+            clang = Path(keg, "bin/clang++")
+            clang.parent.mkdir()
+            clang.write_text("#!/bin/sh\nread -r source\n")
+            clang.chmod(0o755)
+            system = {**MAC, "brew": f"echo {keg}", "clang++": "exit 1", "cmake": "command -v clang++", "grep": ""}
+            output = run("build.sh", system, "all", PRESET="libfuzzer", CMAKE_BUILD_PARALLEL_LEVEL="1")[1]
+            self.assertIn(str(clang), output)
 
     def test_lists_required_packages(self):
         status, output = run("setup.sh", {"uname": "echo Linux"}, "graphviz")
         self.assertEqual(status, 1)
-        self.assertIn("required: graphviz g++ cmake python3 make.", output)
+        self.assertIn("required: graphviz g++ cmake python3 make ninja-build.", output)
 
     def test_prints_no_error_if_only_the_package_lists_were_missing(self):
         apt = 'if [ $2 = update ]; then : >lists; fi; [ -e lists ] || { echo "E: no lists" >&2; exit 100; }'
@@ -51,8 +84,8 @@ class SetupTest(unittest.TestCase):
         self.assertIn("E: disk full", output)
 
     def test_uses_the_names_of_homebrew(self):
-        self.assertIn("brew install gnuplot ninja",
-                      run("setup.sh", {**MAC, "brew": 'echo brew "$@"'}, "gnuplot-nox")[1])
+        self.assertIn("brew install gnuplot nlohmann-json catch2 cli11",
+                      run("setup.sh", {**MAC, "brew": 'echo brew "$@"'}, "gnuplot-nox", GLOMERS_PREFIXES="/nowhere")[1])
 
 
 class JobsTest(unittest.TestCase):
