@@ -17,6 +17,9 @@ class SerializableTransactions {
               .check = check_txn,
               .save = [this] { return registers_; },
               .load = [this](const Json& state) { registers_ = state.get<Json::object_t>(); }}) {
+    // This workload's clients stay connected after a timeout, so the deadline needs no margin. It
+    // still lets the log drop the transactions for which nobody is waiting.
+    node.set_reply_deadline(5s);
     node.on("txn", [this, &node](const Message& request) {
       const auto reply = [&node, request](const Json& result) {
         node.reply(request, {{"type", "txn_ok"}, {"txn", result}});

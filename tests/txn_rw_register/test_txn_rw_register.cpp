@@ -284,6 +284,12 @@ TEST_CASE("serializable transactions are available while lin-kv is, and otherwis
   CHECK(run(c, "n1", {read(2)})[0][2].is_null());
 }
 
+TEST_CASE("a serializable transaction gets its reply for as long as its client waits") {
+  TestCluster c(1, install<SerializableTransactions>());
+  c.set_latency(2450ms);
+  CHECK(c.request("n0", txn({write(1, 5)})).contains("txn"));
+}
+
 TEST_CASE("no transaction aborts because of a conflict, but causal ones can lose an update") {
   const bool is_causal = GENERATE(true, false);
   TestCluster c(2, is_causal ? install<CausalTransactions>() : install<SerializableTransactions>());
