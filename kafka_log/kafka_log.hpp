@@ -50,7 +50,7 @@ class KafkaLog {
     };
     // Consumers without keys are common, and their polls need no recent state.
     if (offsets.empty()) return reply();
-    log_.read(reply);
+    log_.stale_read(reply);
   }
 
   void commit(const Message& request) {
@@ -64,11 +64,10 @@ class KafkaLog {
     log_.submit(Json::array({"commit", offsets}), reply);
   }
 
-  /// Submits an empty commit. Once that is applied, so is every commit that was acknowledged
-  /// before.
+  /// A consumer that moves to another node must see its own commits, so this read is linearizable.
   void list_committed(const Message& request) {
     const auto keys = read_field<std::vector<std::string>>(request.body, "keys");
-    log_.submit(Json::array({"commit", Offsets()}), [this, request, keys](const Json&) {
+    log_.linearizable_read([this, request, keys] {
       Offsets offsets;
       for (const std::string& key : keys)
         if (committed_.contains(key)) offsets[key] = committed_[key];

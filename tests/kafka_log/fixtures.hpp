@@ -25,10 +25,12 @@ class List {
       });
     });
     node.on("list", [this, &node](const Message& request) {
-      log_.read([=, this, &node] {
+      const auto reply = [=, this, &node] {
         if (request.body.contains("throw")) throw RpcError(ErrorCode::abort, "as requested");
         node.reply(request, {{"type", "list_ok"}, {"list", values_}});
-      });
+      };
+      request.body.contains("linearizable") ? log_.linearizable_read(reply)
+                                            : log_.stale_read(reply);
     });
   }
 
@@ -48,6 +50,7 @@ inline Json push(const std::string& value) {
 }
 
 inline const Json get_list = {{"type", "list"}};
+inline const Json get_latest_list = {{"type", "list"}, {"linearizable", true}};
 
 /// lin-kv, which a test can also read and write by itself.
 class Store {

@@ -20,7 +20,7 @@ class DurableBroadcast {
       log_.submit(read_field(request.body, "message"), acknowledge);
     });
     node.on("read", [this, &node](const Message& request) {
-      log_.read([this, &node, request] {
+      log_.stale_read([this, &node, request] {
         node.reply(request, {{"type", "read_ok"}, {"messages", values_}});
       });
     });

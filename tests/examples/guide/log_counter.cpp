@@ -18,7 +18,9 @@ int main() {
     });
   });
   node.on("read", [&](const Message& request) {
-    log.read([&, request] { node.reply(request, {{"type", "read_ok"}, {"value", sum}}); });
+    log.linearizable_read([&, request] {
+      node.reply(request, {{"type", "read_ok"}, {"value", sum}});
+    });
   });
   return node.run();
 }
