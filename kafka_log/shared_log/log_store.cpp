@@ -59,14 +59,7 @@ void LogStore::restart_retry_timer() {
 }
 
 void LogStore::try_append() {
-  Json cas = {{"type", "cas"},
-              {"key", slot_key(step_->target)},
-              {"from", nullptr},
-              {"to", step_->batches},
-              {"create_if_not_exists", true}};
-  // It expects null, which no slot is. So all that it can do is create the key.
-  ensure(cas["from"].is_null() && cas["to"].is_array(), "L1: a slot is written once");
-  call(std::move(cas), [this](const RpcResult& reply) {
+  const auto on_reply = in_this_step([this](const RpcResult& reply) {
     if (reply.failed_with(ErrorCode::precondition_failed)) {
       // The slot may hold an earlier attempt of this step. If so, reading it will show that.
       last_full_slot_ = step_->target;
@@ -78,30 +71,37 @@ void LogStore::try_append() {
     }
     step_->needs_append = false;
   });
+  // L1. A written slot is never null, so this can only succeed by creating the key.
+  lin_kv(node_).cas(slot_key(step_->target), nullptr, step_->batches, IfMissing::create, on_reply,
+                    {.timeout = rpc_timeout});
 }
 
 void LogStore::read_slot(std::int64_t number) {
-  call({{"type", "read"}, {"key", slot_key(number)}}, [this, number](const RpcResult& reply) {
+  read(slot_key(number), [this, number](const RpcResult& reply) {
     if (reply.failed_with(ErrorCode::key_does_not_exist))
       note_empty(number);
     else
-      step_->found[number] = read_field(reply.get(), "value");
+      step_->found[number] = reply.get();
   });
 }
 
 void LogStore::read_snapshot() {
-  call({{"type", "read"}, {"key", snapshot_key}}, [this](const RpcResult& reply) {
+  read(snapshot_key, [this](const RpcResult& reply) {
     // A snapshot is only a short cut, so the step goes on if it is missing, old or malformed.
     step_->needs_snapshot = false;
     catch_up_cost_ = 0;
-    if (reply.ok() && state_.restore(reply.get().at("value"))) step_->has_loaded_snapshot = true;
+    if (reply.ok() && state_.restore(reply.get())) step_->has_loaded_snapshot = true;
   });
 }
 
-/// Sends a request of the current step. A reply that cannot be used counts as none.
-void LogStore::call(Json request, Node::RpcCallback on_reply) {
-  const auto on_result = [this, on_reply = std::move(on_reply), step = steps_ended_,
-                          sent_at = node_.now()](const RpcResult& reply) {
+void LogStore::read(const std::string& key, Node::RpcCallback on_reply) {
+  lin_kv(node_).read<Json>(key, in_this_step(std::move(on_reply)), {.timeout = rpc_timeout});
+}
+
+/// Wraps the callback of a request of the current step. An unusable reply counts as no reply.
+Node::RpcCallback LogStore::in_this_step(Node::RpcCallback on_reply) {
+  return [this, on_reply = std::move(on_reply), step = steps_ended_,
+          sent_at = node_.now()](const RpcResult& reply) {
     if (step != steps_ended_ || reply.failed_with(ErrorCode::timeout)) return;
     try {
       on_reply(reply);
@@ -116,7 +116,6 @@ void LogStore::call(Json request, Node::RpcCallback on_reply) {
     const bool has_all_slots = state_.next_slot() >= step_->read_limit;
     if (has_all_slots && !step_->needs_append && !step_->needs_snapshot) end_step();
   };
-  node_.rpc("lin-kv", std::move(request), on_result, {.timeout = rpc_timeout});
 }
 
 // Results.

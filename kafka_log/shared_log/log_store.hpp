@@ -78,7 +78,8 @@ class LogStore {
   void try_append();
   void read_slot(std::int64_t number);
   void read_snapshot();
-  void call(Json request, Node::RpcCallback on_reply);
+  void read(const std::string& key, Node::RpcCallback on_reply);
+  Node::RpcCallback in_this_step(Node::RpcCallback on_reply);
 
   void note_empty(std::int64_t number);
   void apply_found_slots();
