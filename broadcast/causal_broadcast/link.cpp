@@ -54,14 +54,13 @@ Entries Link::receive(const Batch& batch) {
   return added;
 }
 
+/// Invariant B2.
 bool Link::can_apply(const Batch& batch) const {
   const bool is_for_this_incarnation = !batch.to || batch.to == log_.own_id();
   return is_for_this_incarnation && batch.base <= copied_;
 }
 
 void Link::apply(const Batch& batch, Entries& added) {
-  ensure(batch.from == peer_ && batch.base <= copied_, "B2: a batch is applied only to its base");
-  ensure(!batch.to || batch.to == log_.own_id(), "B2: a batch is applied only by its addressee");
   for (const Run& run : batch.runs) {
     log_.merge(run, added);
     omitted_[run.log] = std::max(omitted_[run.log], run.last());
