@@ -106,6 +106,17 @@ TEST_CASE("a write that has been replaced is not replicated") {
   CHECK(writes[0][1] == 3);
 }
 
+TEST_CASE("a write that loses on arrival is not relayed") {
+  TestNode t(install<CausalTransactions>());
+  t.init("n0", {"n0", "n1", "n2"});
+  t.request(txn({write(1, "winner")}));
+  t.deliver("n1", batch_of({1, "loser", 1}));
+  t.advance(1s);
+  std::string sent;
+  for (const Message& message : t.take_sent_to("n2")) sent += to_line(message);
+  CHECK_THAT(sent, ContainsSubstring("winner") && !ContainsSubstring("loser"));
+}
+
 TEST_CASE("under load, the hub sends a batch every 120 ms") {
   TestCluster c(2, install<CausalTransactions>());
   std::vector<Time> batches;
