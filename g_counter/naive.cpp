@@ -1,4 +1,4 @@
-// The obvious solution: one sum in seq-kv. Read it, add to it, write it back.
+// The obvious solution: keep one sum in seq-kv. To add, read the sum and write back the new sum.
 
 #include "glomers/services.hpp"
 

@@ -8,13 +8,13 @@
 namespace glomers {
 
 /// Every node runs all transactions in the order of the shared log, so there are no conflicts that
-/// could abort one (as in Calvin: Thomson et al., 2012).
+/// could abort a transaction (as in Calvin: Thomson et al., 2012).
 class SerializableTransactions {
  public:
   explicit SerializableTransactions(Node& node)
       : log_(node,
              {.apply = [this](const Json& txn) { return run(txn); },
-              .check = check_txn,
+              .check = validate_txn,
               .save = [this] { return registers_; },
               .load = [this](const Json& state) { registers_ = state.get<Json::object_t>(); }}) {
     // This workload's clients stay connected after a timeout, so the deadline needs no margin. It

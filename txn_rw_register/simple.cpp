@@ -1,4 +1,4 @@
-// A simple solution: a transaction runs at once on this node's registers, so it never waits or
+// A simple solution: a transaction runs immediately on this node's registers, so it never waits or
 // aborts. Its final writes go to each other node in one message, which is resent until it is
 // acknowledged. No node can therefore see a value from the middle of a transaction.
 //
@@ -8,8 +8,8 @@
 
 using namespace glomers;
 
-using Operation = std::tuple<Json, Json, Json>;  ///< "r" or "w", a key and a value
-using Writes = std::map<std::string, Json>;      ///< values, by their keys as JSON text
+using MicroOp = std::tuple<Json, Json, Json>;  ///< "r" or "w", a key and a value
+using Writes = std::map<std::string, Json>;    ///< values, by their keys as JSON text
 
 /// A Lamport timestamp. The node's id breaks ties, so all nodes order writes alike.
 using Timestamp = std::pair<std::int64_t, std::string>;
@@ -33,7 +33,7 @@ int main(int argc, char** argv) {
   };
 
   node.on("txn", [&](const Message& request) {
-    auto txn = read_field<std::vector<Operation>>(request.body, "txn");
+    auto txn = read_field<std::vector<MicroOp>>(request.body, "txn");
     Writes writes;
     for (auto& [kind, json_key, value] : txn) {
       const std::string key = to_text(json_key);

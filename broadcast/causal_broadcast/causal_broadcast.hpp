@@ -11,16 +11,16 @@
 namespace glomers {
 namespace causal_broadcast {
 
-/// Replicates the entries that each node appends to all other nodes. It is always available and
-/// keeps everything in memory: entries that only crashed nodes had are lost.
+/// Replicates the entries that each node appends to all other nodes. It is always available, but it
+/// keeps everything in memory, so an entry is lost if every node that has it crashes.
 ///
 /// - Reliable: an entry on a running node reaches every node that is connected to it by a path of
-///   two-way links, unless it is erased on the way. No incarnation receives it twice.
-/// - Causal: between handlers, a node that has an entry also has everything that its author had.
+///   two-way links, unless the entry is erased on the way. No incarnation receives an entry twice.
+/// - Causal: between handlers, a node that has an entry also has everything that its origin had.
 /// - Atomic: the entries that one handler appends arrive together.
 ///
-/// The EntryLog stores the entries, a Link decides what each batch contains, and the Star who gets
-/// one and when. CAUSAL_BROADCAST.md states the invariants E1 to P3, and proves the guarantees.
+/// EntryLog stores the entries, Link decides what each message contains, and Star decides who gets
+/// a message and when. ../CAUSAL_BROADCAST.md proves the guarantees from the invariants E1 to P3.
 class CausalBroadcast {
  public:
   using EntryId = causal_broadcast::EntryId;
@@ -31,15 +31,16 @@ class CausalBroadcast {
   };
 
   struct Options {
-    /// Receives each entry, including this node's own as they are appended. Entries that arrive
-    /// together are ordered only within each log. May call append() and erase(). If it throws, the
-    /// entry still counts as delivered.
+    /// Receives each entry, including this node's own entries as they are appended. Entries that
+    /// arrive together are ordered only within each origin's log. The callback may call append()
+    /// and erase(). If it throws, the entry still counts as delivered.
     std::function<void(const Entry&)> deliver;
-    /// Throws if an entry is malformed, which rejects its whole batch. Must be deterministic.
-    std::function<void(const Json&)> check_entry = nullptr;
-    /// The time between the hub's batches. An entry takes two hops, and waits up to one interval at
-    /// the hub and up to a quarter of one at its author. It can take longer if messages overtake
-    /// each other, and during or after a fault. Above a second, timeouts grow with the interval.
+    /// Throws if an entry is malformed, which rejects the whole message. Must be deterministic.
+    std::function<void(const Json&)> validate = nullptr;
+    /// The time between the hub's messages to a spoke. An entry takes two hops, and waits up to a
+    /// quarter of an interval at its origin and up to a whole interval at the hub. Faults and
+    /// reordering can delay it further. If the interval exceeds a second, the timeouts grow with
+    /// it.
     Time interval = 250ms;
   };
 
@@ -48,30 +49,30 @@ class CausalBroadcast {
   CausalBroadcast(const CausalBroadcast&) = delete;
   CausalBroadcast& operator=(const CausalBroadcast&) = delete;
 
-  /// Appends to this node's log. The node must be ready. Throws what `check_entry` throws.
+  /// Appends to this node's log. The node must be ready. Throws what `validate` throws.
   void append(const Json& value);
 
-  /// Compacts a log: this node forgets the entry and does not pass it on. The entry must be
-  /// superseded: given the remaining entries, it makes no difference whether a node receives it
-  /// before them, after them, or never.
+  /// Log compaction: this node forgets the entry and does not pass it on. The entry must be
+  /// superseded, which means that given the remaining entries, it makes no difference whether a
+  /// node receives it before them, after them or never.
   void erase(const EntryId& id);
 
  private:
   void start();
-  void receive(const Message& message);
-  void check(const Batch& batch) const;
+  void receive(const Message& received);
+  void validate(const LinkMessage& message) const;
   void deliver(const EntryId& id, const Json& value);
-  void on_growth(NodeIndex source);
+  void on_state_change(NodeIndex source);
   void set_timers();
   void tick();
   void flush();
 
   Node& node_;
   const Options options_;
-  std::optional<EntryLog> log_;  ///< empty until the node is ready, like the next two
+  std::optional<EntryLog> log_;  ///< empty until the node is ready, as are star_ and links_
   std::optional<Star> star_;
   std::map<NodeIndex, Link> links_;
-  Size known_size_ = 0;  ///< at the last on_growth()
+  Seq known_seq_ = 0;  ///< at the last on_state_change()
   NodeIndex logged_hub_ = 0;
   bool is_flush_set_ = false;
   bool is_tick_set_ = false;

@@ -6,10 +6,10 @@
 
 namespace glomers::causal_broadcast {
 
-Size size_of(const Versions& versions) {
-  Size size = versions.size();
-  for (const auto& [log, last] : versions) size += static_cast<Size>(last);
-  return size;
+Seq seq_of(const VersionVector& versions) {
+  Seq seq = versions.size();
+  for (const auto& [origin, last] : versions) seq += static_cast<Seq>(last);
+  return seq;
 }
 
 EntryId EntryLog::append(const Json& value) {
@@ -18,38 +18,39 @@ EntryId EntryLog::append(const Json& value) {
   return id;
 }
 
-std::vector<Run> EntryLog::runs_after(const Versions& versions) const {
-  std::vector<Run> runs;
-  for (const auto& [log, last] : versions_) {
-    const bool is_known = versions.contains(log);
-    const Position after = is_known ? versions.at(log) : 0;
+std::vector<EntryRange> EntryLog::ranges_after(const VersionVector& versions) const {
+  std::vector<EntryRange> ranges;
+  for (const auto& [origin, last] : versions_) {
+    const bool is_known = versions.contains(origin);
+    const Position after = is_known ? versions.at(origin) : 0;
     if (is_known && after >= last) continue;
 
-    const auto skip_to = [&runs, id = log](Position position) {
-      if (runs.empty() || runs.back().log != id || runs.back().last() != position)
-        runs.push_back({id, position, {}});
+    const auto skip_to = [&ranges, id = origin](Position position) {
+      if (ranges.empty() || ranges.back().origin != id || ranges.back().last() != position)
+        ranges.push_back({id, position, {}});
     };
-    const auto end = entries_.upper_bound({log, last});
-    for (auto it = entries_.upper_bound({log, after}); it != end; ++it) {
+    const auto end = entries_.upper_bound({origin, last});
+    for (auto it = entries_.upper_bound({origin, after}); it != end; ++it) {
       skip_to(it->first.position - 1);
-      runs.back().values.push_back(it->second);
+      ranges.back().values.push_back(it->second);
     }
     skip_to(last);  // the log may be empty, or end with erased entries
   }
-  return runs;
+  return ranges;
 }
 
-void EntryLog::merge(const Run& run, Entries& added) {
-  Position& last = versions_[run.log];
-  ensure(run.log != own_id_ || run.last() <= last, "E1: only its author extends a log");
-  EntryId id = {run.log, run.after};
-  for (const Json& value : run.values) {
+void EntryLog::merge(const EntryRange& range, Entries& added) {
+  Position& last = versions_[range.origin];
+  ensure(range.origin != own_id_ || range.last() <= last,
+         "E1: only a log's origin extends the log");
+  EntryId id = {range.origin, range.after};
+  for (const Json& value : range.values) {
     ++id.position;
     if (id.position <= last) continue;
     entries_.emplace(id, value);
     added.emplace_back(id, value);
   }
-  last = std::max(last, run.last());
+  last = std::max(last, range.last());
 }
 
 }  // namespace glomers::causal_broadcast

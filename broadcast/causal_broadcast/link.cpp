@@ -6,71 +6,76 @@
 
 namespace glomers::causal_broadcast {
 
-Batch Link::send() {
-  if (base_ == log_.size()) next_ = Batch::Kind::probe;  // nothing is new
-  if (next_ == Batch::Kind::probe) advance_base();
-  if (next_ == Batch::Kind::catch_up) ++epoch_;
-  ensure(peer_ || size_of(omitted_) == base_, "B1: a batch for anyone omits only its base");
+LinkMessage Link::send() {
+  if (base_seq_ == log_.seq()) next_ = LinkMessage::Kind::probe;  // nothing is new
+  if (next_ == LinkMessage::Kind::probe) advance_base();
+  if (next_ == LinkMessage::Kind::catch_up) ++repair_epoch_;
+  ensure(peer_ || seq_of(omitted_) == base_seq_,
+         "B1: without a target incarnation, a message omits only its base");
 
-  Batch batch = {next_, log_.own_id(), peer_, epoch_, base_, log_.size(), {}, {}};
-  batch.runs = log_.runs_after(omitted_);
-  if (!unapplied_.empty()) batch.gap = {unapplied_.rbegin()->second.epoch, log_.versions()};
+  LinkMessage message = {next_, log_.own_id(), peer_, repair_epoch_, base_seq_, log_.seq(), {}, {}};
+  message.ranges = log_.ranges_after(omitted_);
+  if (!unapplied_.empty())
+    message.nack = {unapplied_.rbegin()->second.repair_epoch, log_.versions()};
 
   unapplied_.clear();
-  next_ = Batch::Kind::increment;
+  next_ = LinkMessage::Kind::delta;
   advance_base();
-  return batch;
+  return message;
 }
 
 void Link::advance_base() {
-  base_ = log_.size();
+  base_seq_ = log_.seq();
   omitted_ = log_.versions();
 }
 
 void Link::withhold_entries() {
-  if (next_ == Batch::Kind::increment) next_ = Batch::Kind::probe;
+  if (next_ == LinkMessage::Kind::delta) next_ = LinkMessage::Kind::probe;
 }
 
-Entries Link::receive(const Batch& batch) {
-  if (peer_ && peer_ != batch.from) {  // nothing that is known of one incarnation holds for another
-    next_ = Batch::Kind::probe;
-    copied_ = 0;
+Entries Link::receive(const LinkMessage& message) {
+  // What we know about one incarnation of the peer does not hold for another.
+  if (peer_ && peer_ != message.from) {
+    next_ = LinkMessage::Kind::probe;
+    applied_seq_ = 0;
     unapplied_.clear();
   }
-  peer_ = batch.from;
+  peer_ = message.from;
 
-  // A gap in an earlier epoch has had its catch-up. If that is lost, a new gap will show.
-  if (batch.gap && batch.gap->epoch == epoch_) {
-    next_ = Batch::Kind::catch_up;
-    base_ = 0;
-    omitted_ = batch.gap->versions;
+  // A NACK from an earlier repair epoch has already had its catch-up. If that catch-up was lost,
+  // the peer will find a new gap.
+  if (message.nack && message.nack->repair_epoch == repair_epoch_) {
+    next_ = LinkMessage::Kind::catch_up;
+    base_seq_ = 0;
+    omitted_ = message.nack->versions;
   }
 
   Entries added;
-  unapplied_.emplace(batch.base, batch);
-  for (const auto& [base, waiting] : unapplied_)
+  unapplied_.emplace(message.base_seq, message);
+  for (const auto& [base_seq, waiting] : unapplied_)
     if (can_apply(waiting)) apply(waiting, added);
-  std::erase_if(unapplied_, [this](const auto& it) { return it.second.size <= copied_; });
+  std::erase_if(unapplied_, [this](const auto& it) { return it.second.seq <= applied_seq_; });
   return added;
 }
 
 /// Invariant B2.
-bool Link::can_apply(const Batch& batch) const {
-  const bool is_for_this_incarnation = !batch.to || batch.to == log_.own_id();
-  return is_for_this_incarnation && batch.base <= copied_;
+bool Link::can_apply(const LinkMessage& message) const {
+  const bool is_for_this_incarnation = !message.to || message.to == log_.own_id();
+  return is_for_this_incarnation && message.base_seq <= applied_seq_;
 }
 
-void Link::apply(const Batch& batch, Entries& added) {
-  for (const Run& run : batch.runs) {
-    log_.merge(run, added);
-    omitted_[run.log] = std::max(omitted_[run.log], run.last());
+void Link::apply(const LinkMessage& message, Entries& added) {
+  for (const EntryRange& range : message.ranges) {
+    log_.merge(range, added);
+    omitted_[range.origin] = std::max(omitted_[range.origin], range.last());
   }
-  copied_ = std::max(copied_, batch.size);
+  applied_seq_ = std::max(applied_seq_, message.seq);
 }
 
-bool Link::has_same_state(const Batch& batch) const {
-  const bool is_subset = batch.size <= copied_;
-  return is_subset && batch.size == log_.size();
+/// A sequence number counts entries and logs, so a subset with an equal count is the same state.
+bool Link::has_same_state(const LinkMessage& message) const {
+  const bool is_subset = message.seq <= applied_seq_;
+  return is_subset && message.seq == log_.seq();
 }
 
 }  // namespace glomers::causal_broadcast

@@ -6,69 +6,73 @@
 
 namespace glomers::causal_broadcast {
 
-/// Asks for a catch-up, because a batch could not be applied.
-struct Gap {
-  std::uint64_t epoch = 0;  ///< of that batch
-  Versions versions;        ///< of the node that asks
+/// A negative acknowledgement. A node that cannot apply a message has found a *gap*, and asks for a
+/// catch-up.
+struct Nack {
+  std::uint64_t repair_epoch = 0;  ///< of the message that could not be applied
+  VersionVector versions;          ///< of the node that asks
 };
 
-/// Takes a receiver that has the sender's state of size `base` to its state of size `size`.
-struct Batch {
+/// Takes a receiver from the sender's state `base_seq` to the sender's state `seq`.
+struct LinkMessage {
   enum class Kind {
-    increment,  ///< has what the sender has gained since its previous batch, which is the base
-    probe,      ///< has no entries; the base is the sender's whole state
-    catch_up,   ///< has everything beyond the versions of a Gap; the base is empty
+    delta,     ///< carries what the sender has gained since its previous message
+    probe,     ///< carries no entries, so its base is the sender's whole state
+    catch_up,  ///< carries everything beyond the version vector of a NACK, so it needs no base
   };
 
-  Kind kind = Kind::increment;
-  LogId from = 0;           ///< the sender's incarnation
-  std::optional<LogId> to;  ///< the receiver's, once the sender has heard from one
-  std::uint64_t epoch = 0;  ///< the number of catch-ups that the sender has sent on this link
-  Size base = 0;
-  Size size = 0;
-  std::vector<Run> runs;
-  std::optional<Gap> gap;  ///< concerns the opposite direction
+  Kind kind = Kind::delta;
+  IncarnationId from = 0;
+  std::optional<IncarnationId> to;  ///< the target incarnation, once the sender has heard from it
+  std::uint64_t repair_epoch = 0;   ///< the number of catch-ups so far on this link
+  Seq base_seq = 0;
+  Seq seq = 0;
+  std::vector<EntryRange> ranges;
+  std::optional<Nack> nack;  ///< about the opposite direction
 };
 
-/// One end of the exchange between two nodes. A node that applies a batch then has all that the
-/// sender had (B1, B2), however batches are lost, repeated or delayed. A node that cannot apply one
-/// reports a gap, and gets a catch-up. There is no other repair, and there is no clock.
+/// One end of the exchange between two nodes. It uses delta-state replication (Almeida et al.,
+/// 2018), and repairs gaps by anti-entropy, as in Scuttlebutt (van Renesse et al., 2008).
+///
+/// A node that applies a message then has everything that the sender had (B1, B2), even if other
+/// messages were lost, duplicated or reordered. A Link needs no clock.
 class Link {
  public:
   explicit Link(EntryLog& log) : log_(log) {}
 
-  Batch send();
+  LinkMessage send();
 
-  /// Applies all of the batch or nothing. Returns the entries that were new.
-  Entries receive(const Batch& batch);
+  /// Applies the message atomically, or not at all. Returns the entries that were new.
+  Entries receive(const LinkMessage& message);
 
-  /// Makes the next batch a probe, unless the peer asks for a catch-up.
+  /// Makes the next message a probe, unless the peer asks for a catch-up.
   void withhold_entries();
 
-  /// Whether there is a gap to report or to fill.
-  bool needs_repair() const { return !unapplied_.empty() || next_ == Batch::Kind::catch_up; }
+  /// Whether this end owes its peer a NACK or a catch-up.
+  bool needs_repair() const { return !unapplied_.empty() || next_ == LinkMessage::Kind::catch_up; }
 
-  /// Whether the batch just received was sent from exactly the state that this node has now.
-  bool has_same_state(const Batch& batch) const;
+  /// Whether the message just received was sent from exactly the state that this node has now.
+  bool has_same_state(const LinkMessage& message) const;
 
  private:
   void advance_base();
-  bool can_apply(const Batch& batch) const;
-  void apply(const Batch& batch, Entries& added);
+  bool can_apply(const LinkMessage& message) const;
+  void apply(const LinkMessage& message, Entries& added);
 
   EntryLog& log_;
-  std::optional<LogId> peer_;  ///< the incarnation heard from last, which may be dead
+  std::optional<IncarnationId> peer_;  ///< the incarnation that we heard from last; may be dead
 
   // Sending.
-  Batch::Kind next_ = Batch::Kind::increment;
-  std::uint64_t epoch_ = 0;
-  Size base_ = 0;
-  Versions omitted_;  ///< from the next batch: its base, and what `peer_` has sent or reported
+  LinkMessage::Kind next_ = LinkMessage::Kind::delta;
+  std::uint64_t repair_epoch_ = 0;
+  Seq base_seq_ = 0;
+  VersionVector omitted_;  ///< from the next message: its base, and what `peer_` is known to have
 
   // Receiving.
-  Size copied_ = 0;  ///< this node has all that `peer_` had at this size
-  /// By base. A batch may only have overtaken another, so it waits until the gap is reported.
-  std::multimap<Size, Batch> unapplied_;
+  Seq applied_seq_ = 0;  ///< this node has everything that `peer_` had at this sequence number
+  /// Messages that arrived before their base, by `base_seq`. They may merely have been reordered,
+  /// so we keep them until we send the NACK.
+  std::multimap<Seq, LinkMessage> unapplied_;
 };
 
 }  // namespace glomers::causal_broadcast

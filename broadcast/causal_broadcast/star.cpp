@@ -5,9 +5,11 @@
 namespace glomers::causal_broadcast {
 namespace {
 
-constexpr int follower_batches_per_interval = 4;
+constexpr int spoke_messages_per_interval = 4;
 constexpr Time min_heartbeat = 1s;
-constexpr Time recruiting_time = 30s;  ///< after a growth, a hub sends strangers heartbeats too
+/// For this long after a state change, a hub sends heartbeats to outsiders too, so that the two
+/// sides of a partition merge soon after it heals.
+constexpr Time outsider_heartbeat_time = 30s;
 constexpr Time probe_period = 1s;
 constexpr Time sibling_probe_period = 1min;
 constexpr Time min_time_between_probes = 4s;  ///< of the same peer
@@ -33,16 +35,16 @@ bool Star::are_all_in_sync() const {
 
 bool Star::is_star_in_sync() const {
   return std::ranges::all_of(peers_, [](const auto& it) {
-    return it.second.role == Role::stranger || it.second.is_in_sync;
+    return it.second.role == Role::outsider || it.second.is_in_sync;
   });
 }
 
-/// Neighbours watch each other until the whole star is in sync, because the hub may die first.
+/// Neighbours watch each other until the whole star is in sync, because the hub may crash first.
 bool Star::is_waiting_for(const Peer& peer) const {
   return peer.role == Role::neighbour ? !is_star_in_sync() : !peer.is_in_sync;
 }
 
-void Star::on_growth(NodeIndex source) {
+void Star::on_state_change(NodeIndex source) {
   idle_for_ = 0s;
   for (auto& [index, peer] : peers_) {
     peer.is_in_sync = false;
@@ -63,7 +65,7 @@ void Star::on_status(NodeIndex sender, const Status& status, bool has_same_state
   if (is_hub())
     on_status_as_hub(sender, status);
   else
-    on_status_as_follower(sender, status, has_same_state);
+    on_status_as_spoke(sender, status, has_same_state);
   schedule_replies();
 }
 
@@ -73,7 +75,7 @@ std::vector<NodeIndex> Star::tick(Time now) {
   for (auto& [index, peer] : peers_)
     peer.silence = is_waiting_for(peer) ? peer.silence + tick_period : 0s;
 
-  const std::vector<NodeIndex> suspects = is_hub() ? tick_as_hub(now) : tick_as_follower(now);
+  const std::vector<NodeIndex> suspects = is_hub() ? tick_as_hub(now) : tick_as_spoke(now);
   if (ticked_for_ % probe_period == 0s) schedule_probe(now);
   schedule_replies();
   return suspects;
@@ -82,36 +84,36 @@ std::vector<NodeIndex> Star::tick(Time now) {
 // The hub.
 
 void Star::on_status_as_hub(NodeIndex sender, const Status& status) {
-  peers_.at(sender).role = status.hub == self_ ? Role::neighbour : Role::stranger;
+  peers_.at(sender).role = status.hub == self_ ? Role::neighbour : Role::outsider;
 }
 
 std::vector<NodeIndex> Star::tick_as_hub(Time now) {
-  const bool is_recruiting = idle_for_ < recruiting_time;
+  const bool includes_outsiders = idle_for_ < outsider_heartbeat_time;
   std::vector<NodeIndex> suspects;
   for (auto& [index, peer] : peers_) {
-    if (peer.role == Role::neighbour || is_recruiting) schedule_heartbeat(peer, now);
+    if (peer.role == Role::neighbour || includes_outsiders) schedule_heartbeat(peer, now);
     if (peer.role == Role::neighbour && peer.silence >= timeout_) {
-      peer.role = Role::stranger;
+      peer.role = Role::outsider;
       suspects.push_back(index);
     }
   }
   return suspects;
 }
 
-// A follower.
+// A spoke.
 
-void Star::on_status_as_follower(NodeIndex sender, const Status& status, bool has_same_state) {
+void Star::on_status_as_spoke(NodeIndex sender, const Status& status, bool has_same_state) {
   if (sender != hub()) return;
-  const bool is_in_star = !status.strangers.contains(self_);
+  const bool is_in_star = !status.outsiders.contains(self_);
   for (auto& [index, peer] : peers_) {
     if (index == hub()) continue;
-    peer.role = is_in_star && !status.strangers.contains(index) ? Role::sibling : Role::stranger;
+    peer.role = is_in_star && !status.outsiders.contains(index) ? Role::sibling : Role::outsider;
     if (peer.role == Role::sibling && status.is_star_in_sync && has_same_state)
       peer.is_in_sync = true;
   }
 }
 
-std::vector<NodeIndex> Star::tick_as_follower(Time now) {
+std::vector<NodeIndex> Star::tick_as_spoke(Time now) {
   const NodeIndex old_hub = hub();
   schedule_heartbeat(peers_.at(old_hub), now);
   choice_.on_silence(peers_.at(old_hub).silence);
@@ -120,10 +122,10 @@ std::vector<NodeIndex> Star::tick_as_follower(Time now) {
   return {old_hub};
 }
 
-/// A new hub announces itself to all nodes, and a new follower to its hub.
+/// A new hub announces itself to all nodes, and a new spoke announces itself to its hub.
 void Star::on_new_hub() {
   for (auto& [index, peer] : peers_) {
-    peer.role = index == hub() ? Role::neighbour : Role::stranger;
+    peer.role = index == hub() ? Role::neighbour : Role::outsider;
     peer.silence = 0s;
     if (is_hub() || index == hub()) peer.is_due = true;
   }
@@ -135,19 +137,19 @@ void Star::schedule_heartbeat(Peer& peer, Time now) {
   if (is_waiting_for(peer) && now >= peer.sent_at + heartbeat_) peer.is_due = true;
 }
 
-/// Strangers take turns, so that a partition does not cause a quadratic number of messages. Now and
-/// then the turn is open to all peers, so that P2 holds whatever the hubs do.
+/// Outsiders take turns, so that a partition does not cause a quadratic number of messages. Once a
+/// minute, any peer that is out of sync may get the turn, so that P2 holds whatever the hubs do.
 void Star::schedule_probe(Time now) {
   const bool is_open_to_all = ticked_for_ % sibling_probe_period == 0s;
   Peer* next = nullptr;
   for (auto& [index, peer] : peers_) {
-    const bool is_candidate = !peer.is_in_sync && (peer.role == Role::stranger || is_open_to_all);
+    const bool is_candidate = !peer.is_in_sync && (peer.role == Role::outsider || is_open_to_all);
     if (is_candidate && (!next || peer.sent_at < next->sent_at)) next = &peer;
   }
   if (next && now >= next->sent_at + min_time_between_probes) next->is_due = true;
 }
 
-/// A peer for which this node is still waiting needs no reply yet: it will be contacted anyway.
+/// If this node is still waiting for a peer, the next heartbeat or probe will serve as the reply.
 void Star::schedule_replies() {
   for (auto& [index, peer] : peers_) {
     if (!peer.wants_reply || is_waiting_for(peer)) continue;
@@ -158,7 +160,7 @@ void Star::schedule_replies() {
 
 Time Star::next_flush() const {
   if (std::ranges::none_of(peers_, [](const auto& it) { return it.second.is_due; })) return never;
-  return flushed_at_ + (is_hub() ? interval_ : interval_ / follower_batches_per_interval);
+  return flushed_at_ + (is_hub() ? interval_ : interval_ / spoke_messages_per_interval);
 }
 
 std::map<NodeIndex, Status> Star::flush(Time now) {
@@ -166,7 +168,7 @@ std::map<NodeIndex, Status> Star::flush(Time now) {
   Status status = {.hub = hub()};
   if (is_hub()) {
     for (const auto& [index, peer] : peers_)
-      if (peer.role == Role::stranger) status.strangers.insert(index);
+      if (peer.role == Role::outsider) status.outsiders.insert(index);
     status.is_star_in_sync = is_star_in_sync();
   }
 

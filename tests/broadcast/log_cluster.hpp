@@ -14,7 +14,7 @@
 namespace glomers {
 
 /// A CausalBroadcast with nothing on top. `append` appends a value, and `read` returns all values.
-/// Each entry records what its author held, so that every node can check the engine's guarantees. A
+/// Each entry records what its origin held, so that every node can check the engine's guarantees. A
 /// violation ends the test with an InvariantError.
 class LogNode {
  public:
@@ -33,16 +33,16 @@ class LogNode {
     });
     node.on("read", [this, &node](const Message& request) {
       for (const auto& [log, length] : required_)
-        ensure(lengths_[log] >= length, "a node that holds an entry holds what its author held");
+        ensure(lengths_[log] >= length, "a node that holds an entry holds what its origin held");
       node.reply(request, {{"type", "read_ok"}, {"values", values_}});
     });
   }
 
  private:
-  using Lengths = std::map<causal_broadcast::LogId, causal_broadcast::Position>;
+  using Lengths = std::map<causal_broadcast::IncarnationId, causal_broadcast::Position>;
 
   void deliver(const CausalBroadcast::Entry& entry) {
-    ensure(entry.id.position == ++lengths_[entry.id.log], "entries arrive once, and in order");
+    ensure(entry.id.position == ++lengths_[entry.id.origin], "entries arrive once, and in order");
     values_.push_back(entry.value["value"]);
     on_value_(node_.id(), entry.value["value"]);
     for (const auto& [log, length] : entry.value["after"].get<Lengths>())
@@ -52,7 +52,7 @@ class LogNode {
   Node& node_;
   const OnValue on_value_;
   Lengths lengths_;   ///< what this node holds
-  Lengths required_;  ///< what the authors of its entries held
+  Lengths required_;  ///< what the origins of its entries held
   std::vector<Json> values_;
   CausalBroadcast broadcast_;
 };

@@ -8,8 +8,8 @@ using namespace glomers;
 namespace {
 
 /// The hub's first batch, with its first entry.
-const Json good_batch = {{"type", "replicate"}, {"kind", "increment"}, {"from", 6},
-                         {"base", 0},           {"size", 2},           {"runs", {{6, 0, "x"}}}};
+const Json good_batch = {{"type", "replicate"}, {"kind", "delta"}, {"from", 6},
+                         {"base_seq", 0},       {"seq", 2},        {"ranges", {{6, 0, "x"}}}};
 
 Json batch_with(const Json& changes) {
   Json batch = good_batch;
@@ -17,7 +17,7 @@ Json batch_with(const Json& changes) {
   return batch;
 }
 
-struct FollowerState {
+struct SpokeState {
   std::vector<Json> values;
   CausalBroadcast::EntryId last_entry;
   bool throws = false;
@@ -25,8 +25,8 @@ struct FollowerState {
 };
 
 /// n1 of three nodes. `append` appends "y". It refuses entries that are numbers.
-struct Follower : FollowerState, TestNode {
-  Follower()
+struct Spoke : SpokeState, TestNode {
+  Spoke()
       : TestNode([this](Node& node) {
           const auto deliver = [this](const CausalBroadcast::Entry& e) {
             values.push_back(e.value);
@@ -60,17 +60,17 @@ TEST_CASE("a malformed batch changes nothing, and the error names the field") {
       {{{"kind", "x"}}, "kind"},
       {{{"kind", 1}}, "kind"},
       {{{"from", "x"}}, "from"},
-      {{{"base", -1}}, "base"},
-      {{{"size", nullptr}}, "size"},
+      {{{"base_seq", -1}}, "base_seq"},
+      {{{"seq", nullptr}}, "seq"},
       {{{"hub", 1}}, "hub"},
-      {{{"strangers", {"n2"}}}, "strangers"},
-      {{{"gap", {{"epoch", 0}, {"versions", {{6}}}}}}, "versions"},
-      {{{"runs", {{6, 0, "x"}, {7}}}}, "runs"},
-      {{{"runs", {{-1, 0, "x"}}}}, "runs"},
-      {{{"runs", {{6, -1, "x"}}}}, "runs"},
-      {{{"runs", {{6, (std::int64_t{1} << 53) - 1, "x"}}}}, "runs"},
-      {{{"runs", {{6, 0, "x", 7}}}}, "value"}};
-  Follower t;
+      {{{"outsiders", {"n2"}}}, "outsiders"},
+      {{{"nack", {{"repair_epoch", 0}, {"versions", {{6}}}}}}, "versions"},
+      {{{"ranges", {{6, 0, "x"}, {7}}}}, "ranges"},
+      {{{"ranges", {{-1, 0, "x"}}}}, "ranges"},
+      {{{"ranges", {{6, -1, "x"}}}}, "ranges"},
+      {{{"ranges", {{6, (std::int64_t{1} << 53) - 1, "x"}}}}, "ranges"},
+      {{{"ranges", {{6, 0, "x", 7}}}}, "value"}};
+  Spoke t;
   for (const auto& [changes, field] : cases) {
     INFO(changes);
     const Json reply = t.request(batch_with(changes), "n0");
@@ -88,13 +88,13 @@ TEST_CASE("no number in a batch can break a node") {
   const Json numbers[] = {INT64_MIN, -1,         0,    1, (std::int64_t{1} << 53) - 1,
                           INT64_MAX, UINT64_MAX, 1e300};
   for (const std::string pointer :
-       {"/from", "/to", "/epoch", "/base", "/size", "/runs/0/0", "/runs/0/1", "/gap/epoch",
-        "/gap/versions/0/1", "/hub", "/strangers/0"})
+       {"/from", "/to", "/repair_epoch", "/base_seq", "/seq", "/ranges/0/0", "/ranges/0/1",
+        "/nack/repair_epoch", "/nack/versions/0/1", "/hub", "/outsiders/0"})
     for (const Json& first : numbers)
       for (const Json& second : numbers) {
         INFO(pointer << " is " << first << ", and the next batch's " << second);
-        Follower t;
-        Json batch = batch_with({{"gap", {{"epoch", 0}, {"versions", {{6, 0}}}}}});
+        Spoke t;
+        Json batch = batch_with({{"nack", {{"repair_epoch", 0}, {"versions", {{6, 0}}}}}});
         for (const Json& number : {first, second}) {
           batch[Json::json_pointer(pointer)] = number;
           t.deliver("n0", batch);
@@ -106,73 +106,76 @@ TEST_CASE("no number in a batch can break a node") {
 }
 
 TEST_CASE("no peer can extend a node's own log") {
-  Follower t;
+  Spoke t;
   t.ask({{"type", "append"}});
-  CHECK(t.request(batch_with({{"runs", {{t.last_entry.log, 0, "y"}}}}), "n0").is_null());
-  CHECK(t.request(batch_with({{"runs", {{t.last_entry.log, 1, "z"}}}}), "n0").at("text") ==
-        "field 'runs' has an entry that this node never wrote");
+  CHECK(t.request(batch_with({{"ranges", {{t.last_entry.origin, 0, "y"}}}}), "n0").is_null());
+  CHECK(t.request(batch_with({{"ranges", {{t.last_entry.origin, 1, "z"}}}}), "n0").at("text") ==
+        "field 'ranges' has an entry that this node never wrote");
   CHECK(t.values == std::vector<Json>{"y"});
 }
 
 TEST_CASE("empty fields are left out of a batch") {
-  Follower t;
+  Spoke t;
   t.ask({{"type", "append"}});
   t.advance(1s);
   CHECK(t.last_sent() == Json({{"type", "replicate"},
                                {"kind", "probe"},
-                               {"from", t.last_entry.log},
-                               {"base", 2},
-                               {"size", 2}}));
+                               {"from", t.last_entry.origin},
+                               {"base_seq", 2},
+                               {"seq", 2}}));
 }
 
 TEST_CASE("a node reports a gap at once, and logs the catch-up") {
-  Follower t;
+  Spoke t;
   t.deliver("n0", good_batch);
   const Json own_log = t.last_sent().at("from");
-  t.deliver("n0", batch_with({{"epoch", 7}, {"base", 3}, {"size", 4}, {"runs", {{6, 2, "z"}}}}));
+  t.deliver(
+      "n0",
+      batch_with({{"repair_epoch", 7}, {"base_seq", 3}, {"seq", 4}, {"ranges", {{6, 2, "z"}}}}));
   CHECK(t.values == std::vector<Json>{"x"});
-  CHECK(t.last_sent().at("gap") == Json({{"epoch", 7}, {"versions", {{6, 1}, {own_log, 0}}}}));
+  CHECK(t.last_sent().at("nack") ==
+        Json({{"repair_epoch", 7}, {"versions", {{6, 1}, {own_log, 0}}}}));
 
   for (int copy = 0; copy < 2; ++copy)
-    t.deliver("n0", batch_with({{"kind", "catch_up"}, {"size", 4}, {"runs", {{6, 1, "y", "z"}}}}));
+    t.deliver("n0", batch_with({{"kind", "catch_up"}, {"seq", 4}, {"ranges", {{6, 1, "y", "z"}}}}));
   CHECK(t.values == std::vector<Json>{"x", "y", "z"});
   REQUIRE(t.log_lines().size() == 1);
   CHECK_THAT(t.log_lines()[0], ContainsSubstring("caught up with n0; entries: 2"));
 }
 
 TEST_CASE("a batch names the incarnation that it is for") {
-  Follower t;
+  Spoke t;
   t.deliver("n0", batch_with({{"to", 5}}));
   CHECK(t.values.empty());
   CHECK(t.last_sent().at("to") == 6);
 }
 
-TEST_CASE("a stranger gets no entries until it asks for them") {
-  Follower t;
-  t.deliver("n0", batch_with({{"strangers", {2}}}));
+TEST_CASE("an outsider gets no entries until it asks for them") {
+  Spoke t;
+  t.deliver("n0", batch_with({{"outsiders", {2}}}));
   t.advance(1500ms);
   const Json probe = t.take_sent_to("n2").at(0).body;
   CHECK(probe.at("kind") == "probe");
-  CHECK(!probe.contains("runs"));
+  CHECK(!probe.contains("ranges"));
 }
 
 TEST_CASE("if `deliver` throws, no entry is skipped, and the error is not definite") {
-  Follower t;
+  Spoke t;
   t.throws = true;
-  t.deliver("n0", batch_with({{"size", 3}, {"runs", {{6, 0, "x", "z"}}}}));
+  t.deliver("n0", batch_with({{"seq", 3}, {"ranges", {{6, 0, "x", "z"}}}}));
   CHECK(error_code(t.request({{"type", "append"}})) == ErrorCode::crash);
   CHECK(t.values == std::vector<Json>{"x", "z", "y"});
 }
 
 TEST_CASE("each entry is sent once, and an erased one is not sent") {
-  Follower t;
+  Spoke t;
   t.broadcast->erase({6, 1});  // before the node is ready
   t.ask({{"type", "append"}});
-  const auto log = t.last_entry.log;
-  CHECK(t.last_sent().at("runs") == Json({{log, 0, "y"}}));
+  const auto log = t.last_entry.origin;
+  CHECK(t.last_sent().at("ranges") == Json({{log, 0, "y"}}));
   for (int i = 0; i < 3; ++i) t.ask({{"type", "append"}});
   t.broadcast->erase({log, 3});
-  CHECK(t.last_sent().at("runs") == Json({{log, 1, "y"}, {log, 3, "y"}}));
+  CHECK(t.last_sent().at("ranges") == Json({{log, 1, "y"}, {log, 3, "y"}}));
 }
 
 TEST_CASE("the entries that one handler appends travel together") {
@@ -186,5 +189,5 @@ TEST_CASE("the entries that one handler appends travel together") {
   t.ask({{"type", "append"}});
   t.advance(0s);
   const Json batch = t.take_sent_to("n0").at(0).body;
-  CHECK(batch.at("runs") == Json({{batch.at("from"), 0, "x", "y"}}));
+  CHECK(batch.at("ranges") == Json({{batch.at("from"), 0, "x", "y"}}));
 }

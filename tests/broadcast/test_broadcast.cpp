@@ -94,7 +94,7 @@ TEST_CASE("a value on a running node reaches every connected node, even a restar
   c.cut("n0", "n2");
   c.cut("n0", "n3");
   c.cut("n1", "n2");
-  c.disturb_links(20ms, GENERATE(0.0, 0.1));
+  c.make_flaky(20ms, GENERATE(0.0, 0.1));
   c.restart("n2");
   c.restart("n3");
   c.run_for(60s);

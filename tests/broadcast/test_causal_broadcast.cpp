@@ -15,13 +15,13 @@ std::map<std::string, Links> partitions(std::size_t n) {
       if (a == b) continue;
       const std::size_t up = (b + n - a) % n;  // steps from a to b in a ring
       if (a == 0 || b == 0) cuts["the hub is alone"].push_back({a, b});
-      if (a + 1 == n || b + 1 == n) cuts["a follower is alone"].push_back({a, b});
+      if (a + 1 == n || b + 1 == n) cuts["a spoke is alone"].push_back({a, b});
       if ((a <= n / 2) != (b <= n / 2)) cuts["two halves"].push_back({a, b});
       if (up != 1 && up != n - 1) cuts["a ring of majorities"].push_back({a, b});
       if (up != 1) cuts["a one-way ring"].push_back({a, b});
       if (a + 1 != b && b + 1 != a) cuts["a line"].push_back({a, b});
-      if (a == 0 && b == 1) cuts["the hub does not reach a follower"].push_back({a, b});
-      if (a == 1 && b == 0) cuts["a follower does not reach the hub"].push_back({a, b});
+      if (a == 0 && b == 1) cuts["the hub does not reach a spoke"].push_back({a, b});
+      if (a == 1 && b == 0) cuts["a spoke does not reach the hub"].push_back({a, b});
     }
   return cuts;
 }
@@ -41,8 +41,8 @@ bool is_path(const Links& cuts, std::size_t n, std::size_t from, std::size_t to)
 /// Cuts the links and restarts the nodes whose bits are set. Then connected nodes must agree, and
 /// once the links have healed, all must agree and fall silent.
 void check_graph(std::size_t n, unsigned cut_bits, unsigned restart_bits,
-                 std::optional<std::size_t> author) {
-  INFO("cuts " << cut_bits << ", restarts " << restart_bits << ", author " << author.value_or(n));
+                 std::optional<std::size_t> origin) {
+  INFO("cuts " << cut_bits << ", restarts " << restart_bits << ", origin " << origin.value_or(n));
   LogCluster c(n);
   const auto& ids = c.ids();
   c.append("n0", "old");
@@ -58,7 +58,7 @@ void check_graph(std::size_t n, unsigned cut_bits, unsigned restart_bits,
     }
   for (std::size_t i = 0; i < n; ++i)
     if (restart_bits >> i & 1) c.restart(ids[i]);
-  if (author) c.append(ids[*author], "new");
+  if (origin) c.append(ids[*origin], "new");
   c.run_for(25s);
   for (const auto& [a, b] : working) REQUIRE(c.values(ids[a]) == c.values(ids[b]));
 
@@ -71,8 +71,8 @@ void check_every_graph(std::size_t n) {
   for (unsigned cut_bits = 0; cut_bits < 1U << (n * (n - 1) / 2); ++cut_bits)
     for (unsigned restart_bits = 0; restart_bits < 1U << n; ++restart_bits) {
       check_graph(n, cut_bits, restart_bits, std::nullopt);
-      for (std::size_t author = 0; author < n; ++author)
-        check_graph(n, cut_bits, restart_bits, author);
+      for (std::size_t origin = 0; origin < n; ++origin)
+        check_graph(n, cut_bits, restart_bits, origin);
     }
 }
 
@@ -157,7 +157,7 @@ TEST_CASE("entries arrive once, in order and after their causes, however bad the
   for (std::uint64_t seed = 1; seed <= 15; ++seed) {
     INFO("seed " << seed);
     LogCluster c(2 + seed % 4, seed);
-    c.disturb_links(20ms, 0.2);
+    c.make_flaky(20ms, 0.2);
     Random random(seed);
     for (int i = 0; i < 60; ++i) {
       const std::string& id = c.ids()[random.below(c.ids().size())];
@@ -196,12 +196,12 @@ TEST_CASE("entries reach every node to which a path of two-way links leads") {
 }
 
 TEST_CASE("an entry reaches all survivors, whenever the hub dies") {
-  for (const std::string author : {"n0", "n3"})
+  for (const std::string origin : {"n0", "n3"})
     for (Time delay = 150ms; delay < 5s; delay += 400ms) {
-      INFO("from " << author << ", and the hub dies after " << to_ms(delay) << " ms");
+      INFO("from " << origin << ", and the hub dies after " << to_ms(delay) << " ms");
       LogCluster c(5);
       for (const std::string id : {"n1", "n2", "n4"}) c.cut_one_way("n0", id);
-      c.append(author, 1);
+      c.append(origin, 1);
       c.run_for(delay);
       c.kill("n0");
       c.run_for(8s);
@@ -242,7 +242,7 @@ TEST_CASE("what a survivor holds reaches all survivors, after any faults and ove
     LogCluster c(2 + random.below(6), seed);
     const auto any_node = [&] { return c.ids()[random.below(c.ids().size())]; };
     std::set<std::string> running(c.ids().begin(), c.ids().end());
-    c.disturb_links(50ms, 0.3 * random.uniform());
+    c.make_flaky(50ms, 0.3 * random.uniform());
     for (int step = 0; step < 60; ++step) {
       const std::string id = random.chance(0.3) ? "n0" : any_node();
       const double choice = random.uniform();
@@ -300,7 +300,7 @@ TEST_CASE("a restarted node catches up, and goes on") {
       LogCluster c(3);
       for (const std::string& id : c.ids()) c.append(id, "before " + id);
       c.run_for(2s);
-      if (is_lossy) c.disturb_links(20ms, 0.2);
+      if (is_lossy) c.make_flaky(20ms, 0.2);
       c.restart(victim);
       CHECK(c.values(victim).empty());
       c.append(victim, "after");
@@ -316,7 +316,7 @@ TEST_CASE("a node that restarts under load holds no entry without its causes") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     INFO("seed " << seed);
     LogCluster c(3, seed, 20ms);
-    c.disturb_links(20ms, 0.2);
+    c.make_flaky(20ms, 0.2);
     Random random(seed);
     for (int i = 0; i < 100; ++i) {
       c.append(c.ids()[random.below(3)], i);
@@ -387,7 +387,7 @@ TEST_CASE("only the first value after a fault may miss the latency bound") {
   SECTION("an idle cluster does not notice that its hub has died") {
     c.kill("n0");
   }
-  SECTION("a late batch from n2's time as a hub makes n0 take it for a stranger") {
+  SECTION("a late batch from n2's time as a hub makes n0 take it for an outsider") {
     const Time healed = c.now() + 6s;
     c.set_latency([&c, healed](const Message& message) -> Time {
       const bool is_late = c.now() < healed && message.dest == "n0" && message.body.contains("hub");
@@ -458,7 +458,7 @@ TEST_CASE("five nodes recover from a partition in under 0.8 s on average, and in
     c.heal();
     Time recovery{0};
     for (const std::string& reader : ids)
-      for (const std::string& author : ids) recovery += wait_for(c, reader, author);
+      for (const std::string& origin : ids) recovery += wait_for(c, reader, origin);
     CHECK(recovery <= 2s);
     total += recovery;
   }
@@ -514,7 +514,7 @@ TEST_CASE("a node cannot append an entry that the other nodes would refuse") {
   std::vector<Json> delivered;
   CausalBroadcast broadcast(
       t.node(), {.deliver = [&](const auto& entry) { delivered.push_back(entry.value); },
-                 .check_entry = [](const Json& value) { read_value<int>(value, "entry"); }});
+                 .validate = [](const Json& value) { read_value<int>(value, "entry"); }});
   t.init("n0", {"n0", "n1"});
   t.advance(5s);
   CHECK_THROWS_AS(broadcast.append("x"), RpcError);

@@ -8,15 +8,16 @@ using namespace glomers::causal_broadcast;
 namespace {
 
 /// Each run as [log, after, values].
-std::string runs_after(const EntryLog& log, const Versions& versions) {
+std::string ranges_after(const EntryLog& log, const VersionVector& versions) {
   std::string text;
-  for (const Run& run : log.runs_after(versions)) text += to_text({run.log, run.after, run.values});
+  for (const EntryRange& range : log.ranges_after(versions))
+    text += to_text({range.origin, range.after, range.values});
   return text;
 }
 
-Entries merge_into(EntryLog& log, const Run& run) {
+Entries merge_into(EntryLog& log, const EntryRange& range) {
   Entries added;
-  log.merge(run, added);
+  log.merge(range, added);
   return added;
 }
 
@@ -24,11 +25,11 @@ Entries merge_into(EntryLog& log, const Run& run) {
 
 TEST_CASE("a size counts logs and entries, even empty logs and erased entries") {
   EntryLog log(1);
-  CHECK(log.size() == 1);
+  CHECK(log.seq() == 1);
   log.erase(log.append(10));
-  CHECK(log.size() == 2);
+  CHECK(log.seq() == 2);
   merge_into(log, {2, 0, {}});
-  CHECK(log.size() == 3);
+  CHECK(log.seq() == 3);
 }
 
 TEST_CASE("E1: a state only grows, and each entry is added once") {
@@ -37,10 +38,10 @@ TEST_CASE("E1: a state only grows, and each entry is added once") {
   CHECK(merge_into(log, {2, 1, {21, 22}}) == Entries{{{2, 3}, 22}});
   log.erase({2, 1});
   CHECK(merge_into(log, {2, 0, {20, 21}}).empty());
-  CHECK(log.versions() == Versions{{1, 0}, {2, 3}});
+  CHECK(log.versions() == VersionVector{{1, 0}, {2, 3}});
 }
 
-TEST_CASE("E1: only its author extends a log") {
+TEST_CASE("E1: only its origin extends a log") {
   EntryLog log(1);
   CHECK_THROWS_AS(merge_into(log, {1, 0, {10, 11}}), InvariantError);
 }
@@ -48,15 +49,15 @@ TEST_CASE("E1: only its author extends a log") {
 TEST_CASE("runs contain exactly what lies beyond a version vector") {
   EntryLog log(1);
   merge_into(log, {2, 0, {20, 21}});
-  CHECK(runs_after(log, {}) == "[1,0,[]][2,0,[20,21]]");
-  CHECK(runs_after(log, {{1, 0}, {2, 1}}) == "[2,1,[21]]");
-  CHECK(runs_after(log, log.versions()).empty());
-  CHECK(runs_after(log, {{1, 0}, {2, 5}, {3, 1}}).empty());
+  CHECK(ranges_after(log, {}) == "[1,0,[]][2,0,[20,21]]");
+  CHECK(ranges_after(log, {{1, 0}, {2, 1}}) == "[2,1,[21]]");
+  CHECK(ranges_after(log, log.versions()).empty());
+  CHECK(ranges_after(log, {{1, 0}, {2, 5}, {3, 1}}).empty());
 }
 
 TEST_CASE("runs skip erased entries, but still reach the end of the log") {
   EntryLog log(1);
   for (int value = 11; value <= 16; ++value) log.append(value);
   for (const Position position : {1, 4, 6}) log.erase({1, position});
-  CHECK(runs_after(log, {}) == "[1,1,[12,13]][1,4,[15]][1,6,[]]");
+  CHECK(ranges_after(log, {}) == "[1,1,[12,13]][1,4,[15]][1,6,[]]");
 }

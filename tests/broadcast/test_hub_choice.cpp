@@ -33,7 +33,7 @@ TEST_CASE("a node that hears from its hub forgets the other hubs") {
   CHECK(choice.hub() == 9);
 }
 
-TEST_CASE("the lower of two hubs wins, and the other one's followers go along") {
+TEST_CASE("the lower of two hubs wins, and the other one's spokes go along") {
   HubChoice choice(5, 2s);
   choice.on_silence(1min);
   choice.on_message(6, 6);

@@ -11,13 +11,13 @@ using namespace glomers::causal_broadcast;
 
 namespace {
 
-using Kind = Batch::Kind;
+using Kind = LinkMessage::Kind;
 
 /// One incarnation, and its end of a link.
 struct End {
-  explicit End(LogId id) : log(id) {}
+  explicit End(IncarnationId id) : log(id) {}
 
-  Batch send_new(int value) {
+  LinkMessage send_new(int value) {
     log.append(value);
     return link.send();
   }
@@ -38,29 +38,29 @@ struct Ends {
   End b{2};
 };
 
-std::multiset<int> values_in(const std::vector<Run>& runs) {
+std::multiset<int> values_in(const std::vector<EntryRange>& ranges) {
   std::multiset<int> values;
-  for (const Run& run : runs)
-    for (const Json& value : run.values) values.insert(value.get<int>());
+  for (const EntryRange& range : ranges)
+    for (const Json& value : range.values) values.insert(value.get<int>());
   return values;
 }
 
 }  // namespace
 
-TEST_CASE_METHOD(Ends, "an increment has what is new, except what came from its receiver") {
+TEST_CASE_METHOD(Ends, "a delta has what is new, except what came from its receiver") {
   b.link.receive(a.send_new(1));
   a.link.receive(b.send_new(2));
-  const Batch batch = a.send_new(3);
-  CHECK(batch.kind == Kind::increment);
-  CHECK(values_in(batch.runs) == std::multiset{3});
+  const LinkMessage batch = a.send_new(3);
+  CHECK(batch.kind == Kind::delta);
+  CHECK(values_in(batch.ranges) == std::multiset{3});
 }
 
 TEST_CASE_METHOD(Ends, "a repeated batch changes nothing") {
-  const Batch first = a.send_new(1);
+  const LinkMessage first = a.send_new(1);
   b.link.receive(first);
   b.link.receive(a.send_new(2));
   CHECK(b.link.receive(first).empty());
-  CHECK(b.link.send().runs.empty());
+  CHECK(b.link.send().ranges.empty());
   CHECK(b.link.receive(a.send_new(3)).size() == 1);
 }
 
@@ -70,9 +70,9 @@ TEST_CASE_METHOD(Ends, "a probe has no entries, and shows a gap if any were with
     a.log.append(1);
     a.link.withhold_entries();
   }
-  const Batch probe = a.link.send();
+  const LinkMessage probe = a.link.send();
   CHECK(probe.kind == Kind::probe);
-  CHECK(probe.runs.empty());
+  CHECK(probe.ranges.empty());
   b.link.receive(probe);
   CHECK(b.link.needs_repair() == has_withheld);
 }
@@ -87,9 +87,9 @@ TEST_CASE_METHOD(Ends, "B2: a batch without its base is not applied, and a catch
   CHECK(a.link.needs_repair());
 
   a.link.withhold_entries();
-  const Batch catch_up = a.link.send();
+  const LinkMessage catch_up = a.link.send();
   CHECK(catch_up.kind == Kind::catch_up);
-  CHECK(values_in(catch_up.runs) == std::multiset{2, 3});
+  CHECK(values_in(catch_up.ranges) == std::multiset{2, 3});
   CHECK(b.link.receive(catch_up).size() == 2);
   CHECK(!a.link.needs_repair());
 }
@@ -99,17 +99,17 @@ TEST_CASE_METHOD(Ends, "a gap that has closed is not reported") {
   CHECK(b.link.receive(batches[2]).empty());
   CHECK(b.link.receive(batches[1]).empty());
   CHECK(b.link.receive(batches[0]).size() == 3);
-  CHECK(!b.link.send().gap);
+  CHECK(!b.link.send().nack);
 }
 
 TEST_CASE_METHOD(Ends,
                  "a stale report of a gap gets no catch-up, but a lost catch-up is repeated") {
   a.send_new(1);
   b.link.receive(a.send_new(2));
-  const Batch report = b.link.send();
+  const LinkMessage report = b.link.send();
   b.link.receive(a.send_new(3));
-  const Batch stale_report = b.link.send();
-  REQUIRE(stale_report.gap);
+  const LinkMessage stale_report = b.link.send();
+  REQUIRE(stale_report.nack);
 
   a.link.receive(report);
   CHECK(a.link.send().kind == Kind::catch_up);
@@ -139,7 +139,7 @@ TEST_CASE_METHOD(Ends, "B2: a batch for an earlier incarnation is not applied") 
 }
 
 TEST_CASE_METHOD(Ends, "P1: states are the same only if one contains the other and is no larger") {
-  const Batch probe = a.link.send();
+  const LinkMessage probe = a.link.send();
   b.link.receive(probe);
   CHECK(b.link.has_same_state(probe));
 
@@ -148,18 +148,18 @@ TEST_CASE_METHOD(Ends, "P1: states are the same only if one contains the other a
   CHECK(!b.link.has_same_state(probe));
 
   a.send_new(2);
-  const Batch of_equal_size = a.link.send();
-  b.link.receive(of_equal_size);
-  REQUIRE(of_equal_size.size == b.log.size());
-  CHECK(!b.link.has_same_state(of_equal_size));
+  const LinkMessage of_equal_seq = a.link.send();
+  b.link.receive(of_equal_seq);
+  REQUIRE(of_equal_seq.seq == b.log.seq());
+  CHECK(!b.link.has_same_state(of_equal_seq));
 }
 
 TEST_CASE("a node that gains anything from a batch gains its sender's whole state") {
   struct Sent {
-    Batch batch;
+    LinkMessage batch;
     std::multiset<int> state;
   };
-  const auto state_of = [](const End& end) { return values_in(end.log.runs_after({})); };
+  const auto state_of = [](const End& end) { return values_in(end.log.ranges_after({})); };
 
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     INFO("seed " << seed);

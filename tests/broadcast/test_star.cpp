@@ -55,21 +55,21 @@ struct ClockedStar : Star {
 
 TEST_CASE("growth goes to all neighbours but its source") {
   ClockedStar hub(0);
-  hub.on_growth(2);
+  hub.on_state_change(2);
   CHECK(hub.receivers() == Nodes{1, 3});
-  ClockedStar follower(1);
-  follower.on_growth(1);
-  CHECK(follower.receivers() == Nodes{0});
+  ClockedStar spoke(1);
+  spoke.on_state_change(1);
+  CHECK(spoke.receivers() == Nodes{0});
 }
 
-TEST_CASE("the hub sends at most once per interval, and a follower at most four times") {
+TEST_CASE("the hub sends at most once per interval, and a spoke at most four times") {
   for (const NodeIndex self : {0U, 1U}) {
     ClockedStar star(self);
-    star.on_growth(self);
+    star.on_state_change(self);
     CHECK(star.next_flush() <= 0s);
     star.flush(0s);
     CHECK(star.next_flush() == never);
-    star.on_growth(self);
+    star.on_state_change(self);
     CHECK(star.next_flush() == (self == 0 ? 200ms : 50ms));
   }
 }
@@ -83,46 +83,46 @@ TEST_CASE("P1: a peer is in sync from when it shows the same state until the nex
   hub.on_status(3, {}, same_state);
   CHECK(hub.status_for(1).is_star_in_sync);
   CHECK(hub.are_all_in_sync());
-  hub.on_growth(0);
+  hub.on_state_change(0);
   CHECK(!hub.are_all_in_sync());
 }
 
-TEST_CASE("P1: a follower adopts only marks that its own hub has for the same state") {
+TEST_CASE("P1: a spoke adopts only marks that its own hub has for the same state") {
   const auto is_n3_marked = [](NodeIndex sender, const Status& status, bool has_same_state) {
-    ClockedStar follower(1);
-    follower.on_status(sender, status, has_same_state);
-    return !follower.status_for(3).wants_reply;
+    ClockedStar spoke(1);
+    spoke.on_status(sender, status, has_same_state);
+    return !spoke.status_for(3).wants_reply;
   };
   CHECK(is_n3_marked(0, {.is_star_in_sync = true}, same_state));
   CHECK(!is_n3_marked(0, {.is_star_in_sync = false}, same_state));
   CHECK(!is_n3_marked(0, {.is_star_in_sync = true}, other_state));
-  CHECK(!is_n3_marked(0, {.strangers = {3}, .is_star_in_sync = true}, same_state));
+  CHECK(!is_n3_marked(0, {.outsiders = {3}, .is_star_in_sync = true}, same_state));
   CHECK(!is_n3_marked(2, {.hub = 2, .is_star_in_sync = true}, same_state));
 }
 
-TEST_CASE("P2: a follower probes its siblings in turn, if its hub never gets them in sync") {
-  ClockedStar follower(1);
-  follower.keeps_hearing[0] = {};
-  CHECK(follower.probes_during(59s).empty());
-  CHECK(follower.probes_during(3min) == Nodes{2, 3, 2});
+TEST_CASE("P2: a spoke probes its siblings in turn, if its hub never gets them in sync") {
+  ClockedStar spoke(1);
+  spoke.keeps_hearing[0] = {};
+  CHECK(spoke.probes_during(59s).empty());
+  CHECK(spoke.probes_during(3min) == Nodes{2, 3, 2});
 }
 
 TEST_CASE(
-    "a node probes one stranger per second, and each every four seconds until it is in sync") {
-  ClockedStar follower(1);
-  follower.keeps_hearing[0] = {.strangers = {2, 3}};
-  CHECK(follower.probes_during(1s) == Nodes{2});
-  CHECK(follower.probes_during(3s) == Nodes{3});
-  CHECK(follower.probes_during(4s) == Nodes{2, 3});
-  follower.on_status(2, {.wants_reply = false}, same_state);
-  CHECK(follower.probes_during(8s) == Nodes{3, 3});
-  CHECK(follower.status_for(0).strangers.empty());  // only a hub lists them
+    "a node probes one outsider per second, and each every four seconds until it is in sync") {
+  ClockedStar spoke(1);
+  spoke.keeps_hearing[0] = {.outsiders = {2, 3}};
+  CHECK(spoke.probes_during(1s) == Nodes{2});
+  CHECK(spoke.probes_during(3s) == Nodes{3});
+  CHECK(spoke.probes_during(4s) == Nodes{2, 3});
+  spoke.on_status(2, {.wants_reply = false}, same_state);
+  CHECK(spoke.probes_during(8s) == Nodes{3, 3});
+  CHECK(spoke.status_for(0).outsiders.empty());  // only a hub lists them
 }
 
-TEST_CASE("a follower that its hub does not hear has no siblings") {
-  ClockedStar follower(1);
-  follower.keeps_hearing[0] = {.strangers = {1}};
-  CHECK(follower.probes_during(2s) == Nodes{2, 3});
+TEST_CASE("a spoke that its hub does not hear has no siblings") {
+  ClockedStar spoke(1);
+  spoke.keeps_hearing[0] = {.outsiders = {1}};
+  CHECK(spoke.probes_during(2s) == Nodes{2, 3});
 }
 
 TEST_CASE("P3: a node replies once, as soon as it is not waiting itself") {
@@ -136,12 +136,12 @@ TEST_CASE("P3: a node replies once, as soon as it is not waiting itself") {
 }
 
 TEST_CASE("neighbours get a heartbeat every second until the whole star is in sync") {
-  ClockedStar follower(1);
-  follower.on_status(0, {}, same_state);
-  CHECK(follower.run_for(2s) == Nodes{0, 0});
-  follower.on_status(0, {.wants_reply = false, .is_star_in_sync = true}, same_state);
-  CHECK(follower.run_for(10s).empty());
-  CHECK(follower.suspects.empty());
+  ClockedStar spoke(1);
+  spoke.on_status(0, {}, same_state);
+  CHECK(spoke.run_for(2s) == Nodes{0, 0});
+  spoke.on_status(0, {.wants_reply = false, .is_star_in_sync = true}, same_state);
+  CHECK(spoke.run_for(10s).empty());
+  CHECK(spoke.suspects.empty());
 
   ClockedStar hub(0);
   hub.keeps_hearing = {{1, {}}, {2, {}}, {3, {}}};
@@ -149,14 +149,14 @@ TEST_CASE("neighbours get a heartbeat every second until the whole star is in sy
   CHECK(hub.run_for(2s) == Nodes{1, 2, 3, 1, 2, 3});
 }
 
-TEST_CASE("a follower that is silent for 2.5 s becomes a stranger, until it follows again") {
+TEST_CASE("a spoke that is silent for 2.5 s becomes an outsider, until it follows again") {
   ClockedStar hub(0);
   hub.keeps_hearing = {{1, {}}, {2, {.hub = 2}}};
   hub.on_status(1, {}, same_state);
   hub.run_for(2250ms);
-  CHECK(hub.status_for(1).strangers == std::set<NodeIndex>{2});
+  CHECK(hub.status_for(1).outsiders == std::set<NodeIndex>{2});
   CHECK(hub.run_for(250ms) == Nodes{1});  // the reply: the rest of the star is in sync
-  CHECK(hub.status_for(1).strangers == std::set<NodeIndex>{2, 3});
+  CHECK(hub.status_for(1).outsiders == std::set<NodeIndex>{2, 3});
   hub.run_for(10s);
   CHECK(hub.suspects == Nodes{3});
   hub.on_status(3, {}, other_state);
@@ -164,34 +164,34 @@ TEST_CASE("a follower that is silent for 2.5 s becomes a stranger, until it foll
 }
 
 TEST_CASE("timeouts grow with an interval above a second") {
-  ClockedStar follower(1, 4s);
-  CHECK(follower.run_for(9s) == Nodes{0, 0, 0});
-  CHECK(follower.suspects.empty());
+  ClockedStar spoke(1, 4s);
+  CHECK(spoke.run_for(9s) == Nodes{0, 0, 0});
+  CHECK(spoke.suspects.empty());
 }
 
 TEST_CASE("a hub recruits for 30 s after each growth") {
   ClockedStar hub(0);
   hub.run_for(40s);
   CHECK(hub.run_for(28s).size() == 3 * 7);
-  hub.on_growth(0);
+  hub.on_state_change(0);
   CHECK(hub.run_for(28s).size() == 3 * 28);
 }
 
-TEST_CASE("a new hub announces itself to all nodes, and a new follower to its hub") {
+TEST_CASE("a new hub announces itself to all nodes, and a new spoke to its hub") {
   ClockedStar star(1);
   star.run_for(2250ms);
   CHECK(star.run_for(250ms) == Nodes{0, 2, 3});
   CHECK(star.suspects == Nodes{0});
   CHECK(star.status_for(2).hub == 1);
-  CHECK(star.status_for(2).strangers == std::set<NodeIndex>{0, 2, 3});
+  CHECK(star.status_for(2).outsiders == std::set<NodeIndex>{0, 2, 3});
   star.on_status(0, {}, other_state);
   CHECK(star.receivers() == Nodes{0});
   CHECK(star.is_neighbour(0));
 }
 
 TEST_CASE("a new hub gets the whole timeout") {
-  ClockedStar follower(3);
-  follower.on_status(1, {.hub = 1}, other_state);
-  follower.run_for(5s);
-  CHECK(follower.hub() == 1);
+  ClockedStar spoke(3);
+  spoke.on_status(1, {.hub = 1}, other_state);
+  spoke.run_for(5s);
+  CHECK(spoke.hub() == 1);
 }

@@ -318,7 +318,7 @@ TEST_CASE("every add counts exactly once, whatever happens to messages") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     INFO("seed " << seed);
     TestCluster c(3, install<GCounter>(), seed);
-    c.disturb_links(300ms, 0.3);
+    c.make_flaky(300ms, 0.3);
     std::int64_t sum = 0;
     for (int i = 1; i <= 100; ++i) {
       c.ask(c.ids()[static_cast<std::size_t>(i) % 3], add(i));
@@ -336,7 +336,7 @@ TEST_CASE("acknowledged adds survive the death of all nodes, and none counts twi
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     INFO("seed " << seed);
     TestCluster c(3, install<GCounter>(), seed);
-    c.disturb_links(20ms, 0);
+    c.make_flaky(20ms, 0);
     std::int64_t asked = 0;
     std::map<std::int64_t, int> adds;
     for (int life = 0; life < 4; ++life) {
@@ -398,7 +398,7 @@ TEST_CASE("a read misses only the adds of the last second, on busy and on idle n
 TEST_CASE("despite loss, pauses and slow links, a read misses only the adds of the last second") {
   const Time latency = GENERATE(1, 300, 510) * 1ms;
   TestCluster c(5, install<GCounter>());
-  c.disturb_links(latency, 0.05);
+  c.make_flaky(latency, 0.05);
   std::set<std::int64_t> adds;
   std::map<std::int64_t, Time> reads;  // when each was sent
   std::vector<Time> acknowledged;

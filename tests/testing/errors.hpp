@@ -22,8 +22,8 @@ inline std::optional<ErrorCode> error_code(const Json& body) {
 
 /// The first batch that a CausalBroadcast on n1 sends, with one entry.
 inline Json batch_of(const Json& entry) {
-  return {{"type", "replicate"}, {"kind", "increment"}, {"from", 1},
-          {"base", 0},           {"size", 2},           {"runs", {{1, 0, entry}}}};
+  return {{"type", "replicate"}, {"kind", "delta"}, {"from", 1},
+          {"base_seq", 0},       {"seq", 2},        {"ranges", {{1, 0, entry}}}};
 }
 
 }  // namespace glomers

@@ -13,10 +13,10 @@ Json value_of_size(std::size_t bytes) {
 }  // namespace
 
 TEST_CASE("an operation is an array of a kind, a key and a value") {
-  CHECK_NOTHROW(check_txn(Json::parse(R"([["r", 1, null], ["w", "k", [2]]])")));
+  CHECK_NOTHROW(validate_txn(Json::parse(R"([["r", 1, null], ["w", "k", [2]]])")));
   for (const char* txn : {R"({})", R"([["r", 1]])", R"([["r", 1, 2, 3]])", R"([["x", 1, 2]])",
                           R"([{"a": "r", "b": 1, "c": 2}])"})
-    CHECK_THROWS_AS(check_txn(Json::parse(txn)), RpcError);
+    CHECK_THROWS_AS(validate_txn(Json::parse(txn)), RpcError);
 }
 
 TEST_CASE("a transaction may be no larger than any other value") {

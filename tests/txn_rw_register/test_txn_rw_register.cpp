@@ -38,7 +38,7 @@ struct Replica : TestNode {
     std::vector<Json> writes;
     for (const Time end = now() + 60s; writes.empty() && now() < end; advance(100ms))
       for (const Message& batch : take_sent_to("n1"))
-        for (const Json& run : batch.body.value("runs", Json::array()))
+        for (const Json& run : batch.body.value("ranges", Json::array()))
           std::copy_if(run.begin(), run.end(), std::back_inserter(writes),
                        [](const Json& item) { return item.is_array(); });
     return writes;
@@ -90,8 +90,8 @@ TEST_CASE("a write replaces one from a node whose clock is ahead") {
   Replica t;
   const std::int64_t ahead = t.wall_clock_us() + 1'000'000;
   Json batch = batch_of({1, "theirs", ahead});
-  batch["runs"][0].push_back({2, "older", 1});  // must not set the clock back
-  batch["size"] = 3;
+  batch["ranges"][0].push_back({2, "older", 1});  // must not set the clock back
+  batch["seq"] = 3;
   t.deliver("n1", batch);
   t.request(txn({write(1, "ours")}));
   CHECK(t.request(txn({read(1), read(2)})).at("txn") ==
@@ -206,7 +206,7 @@ TEST_CASE("transactions are atomic and causal, whatever happens to messages") {
     TestCluster c(
         3, is_serializable ? install<SerializableTransactions>() : install<CausalTransactions>(),
         seed);
-    c.disturb_links(30ms, 0.1);
+    c.make_flaky(30ms, 0.1);
     // n0 counts, n1 copies what it reads from n0, and n2 what it reads from n1. So whoever reads a
     // number must also read one that is at least as great from the node that it was copied from.
     Random random(seed);

@@ -6,7 +6,7 @@
 
 namespace glomers {
 
-/// Challenge 3 on a SharedLog. Each value is a command, so no crash loses an acknowledged one.
+/// Challenge 3 on a SharedLog. Each value is a command, so no crash loses an acknowledged value.
 class DurableBroadcast {
  public:
   explicit DurableBroadcast(Node& node)
@@ -36,7 +36,7 @@ class DurableBroadcast {
     return is_new;
   }
 
-  /// Values are never removed, so a snapshot includes all of this node's.
+  /// Values are never removed, so a snapshot includes every value that this node already has.
   void load(const Json& snapshot) {
     for (const Json& value : snapshot.get<std::vector<Json>>()) insert(value);
   }

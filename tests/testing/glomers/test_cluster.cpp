@@ -21,7 +21,7 @@ TestCluster::TestCluster(std::size_t node_count, const Install& install, std::ui
                  {"lww-kv", lww_kv_model(Random(~seed))}}) {
   set_latency(1ms);
   for (std::size_t i = 0; i < node_count; ++i) ids_.push_back('n' + std::to_string(i));
-  for (const std::string& id : ids_) machines_[id] = {};  // a node may send as soon as it starts
+  for (const std::string& id : ids_) members_[id] = {};  // a node may send as soon as it starts
   for (const std::string& id : ids_) start(id, 0s);
 }
 
@@ -71,7 +71,7 @@ void TestCluster::set_latency(std::function<Time(const Message&)> latency) {
   fault_probability_ = 0;
 }
 
-void TestCluster::disturb_links(Time mean_latency, double probability) {
+void TestCluster::make_flaky(Time mean_latency, double probability) {
   latency_ = [this, mean_latency](const Message&) {
     return from_ms(to_ms(mean_latency) * exponential(random_));
   };
@@ -85,7 +85,7 @@ void TestCluster::cut(const std::string& a, const std::string& b) {
 
 void TestCluster::cut_one_way(const std::string& src, const std::string& dest) {
   for (const std::string& end : {src, dest})
-    if (!machines_.contains(end) && !services_.contains(end))
+    if (!members_.contains(end) && !services_.contains(end))
       throw std::invalid_argument("cut: there is no '" + end + "'");
   cut_links_.emplace(src, dest);
 }
@@ -109,12 +109,12 @@ void TestCluster::send(Message message) {
     replies_[id] = std::move(message.body);
     return;
   }
-  if (!machines_.contains(message.dest) && !services_.contains(message.dest))
+  if (!members_.contains(message.dest) && !services_.contains(message.dest))
     throw std::invalid_argument("unknown destination '" + message.dest + "' in " +
                                 to_line(message));
   ++message_count_;
   if (random_.chance(fault_probability_)) return;
-  const bool is_between_nodes = machines_.contains(message.src) && machines_.contains(message.dest);
+  const bool is_between_nodes = members_.contains(message.src) && members_.contains(message.dest);
   const int copies = is_between_nodes && random_.chance(fault_probability_) ? 2 : 1;
   const auto sent = std::make_shared<Message>(std::move(message));
   for (int i = 0; i < copies; ++i)
@@ -129,42 +129,42 @@ void TestCluster::deliver(const Message& message) {
     (*reply)["in_reply_to"] = message.msg_id();
     return send({message.dest, message.src, *std::move(reply)});
   }
-  Machine& machine = machine_of(message.dest);
-  if (!machine.node) return;
-  if (machine.paused_at) return machine.waiting.push_back(message);
-  Host(*machine.node).deliver(message, now_, now_);
-  finish_step(machine);
+  Member& member = member_of(message.dest);
+  if (!member.node) return;
+  if (member.paused_at) return member.waiting.push_back(message);
+  Host(*member.node).deliver(message, now_, now_);
+  finish_step(member);
 }
 
 // The nodes.
 
-TestCluster::Machine& TestCluster::machine_of(const std::string& id) {
-  if (!machines_.contains(id)) throw std::invalid_argument("there is no node '" + id + "'");
-  return machines_.at(id);
+TestCluster::Member& TestCluster::member_of(const std::string& id) {
+  if (!members_.contains(id)) throw std::invalid_argument("there is no node '" + id + "'");
+  return members_.at(id);
 }
 
 /// Sends the node's output, and schedules its next timer.
-void TestCluster::finish_step(Machine& machine) {
-  for (Message& message : Host(*machine.node).take_output()) send(std::move(message));
-  events_.cancel(machine.alarm);
-  machine.alarm = events_.at(Host(*machine.node).next_due().value_or(never), [this, &machine] {
-    Host(*machine.node).advance(now_);
-    finish_step(machine);
+void TestCluster::finish_step(Member& member) {
+  for (Message& message : Host(*member.node).take_output()) send(std::move(message));
+  events_.cancel(member.wake_up_timer);
+  member.wake_up_timer = events_.at(Host(*member.node).next_due().value_or(never), [this, &member] {
+    Host(*member.node).advance(now_);
+    finish_step(member);
   });
 }
 
 void TestCluster::start(const std::string& id, Time clock_error) {
-  Machine& machine = machine_of(id);
+  Member& member = member_of(id);
   const auto log = [this](const std::string& line) { log_ += line + '\n'; };
-  machine.node = Host::make_node({random_.next(), start_of_2026 + clock_error, log});
-  machine.application = install_(*machine.node);
+  member.node = Host::make_node({random_.next(), start_of_2026 + clock_error, log});
+  member.application = install_(*member.node);
   ask(id, {{"type", "init"}, {"node_id", id}, {"node_ids", ids_}});
 }
 
 void TestCluster::kill(const std::string& id) {
-  events_.cancel(machine_of(id).alarm);
-  machine_of(id).application.reset();  // first, because its destructor may use the node
-  machine_of(id) = {};
+  events_.cancel(member_of(id).wake_up_timer);
+  member_of(id).application.reset();  // first, because its destructor may use the node
+  member_of(id) = {};
 }
 
 void TestCluster::restart(const std::string& id) {
@@ -177,20 +177,20 @@ void TestCluster::restart_all() {
 }
 
 void TestCluster::pause(const std::string& id) {
-  Machine& machine = machine_of(id);
-  if (!machine.node || machine.paused_at) return;
-  machine.paused_at = now_;
-  events_.cancel(machine.alarm);
+  Member& member = member_of(id);
+  if (!member.node || member.paused_at) return;
+  member.paused_at = now_;
+  events_.cancel(member.wake_up_timer);
 }
 
 void TestCluster::resume(const std::string& id) {
-  Machine& machine = machine_of(id);
-  if (!machine.paused_at) return;
+  Member& member = member_of(id);
+  if (!member.paused_at) return;
   // Like a real process, the node cannot tell when a message arrived during the pause.
-  for (const Message& message : std::exchange(machine.waiting, {}))
-    Host(*machine.node).deliver(message, now_, *machine.paused_at);
-  machine.paused_at.reset();
-  finish_step(machine);
+  for (const Message& message : std::exchange(member.waiting, {}))
+    Host(*member.node).deliver(message, now_, *member.paused_at);
+  member.paused_at.reset();
+  finish_step(member);
 }
 
 }  // namespace glomers
