@@ -12,13 +12,13 @@ namespace glomers {
 /// The offset of a message is the number of earlier messages with its key.
 class KafkaLog {
  public:
-  /// A poll ends with the message that reaches this size, so it returns at least one.
+  /// A poll ends with the message that reaches this size, so it always makes progress.
   static constexpr std::size_t max_poll_bytes = max_value_bytes;
 
   explicit KafkaLog(Node& node, Time linger = SharedLog::Options().linger)
       : node_(node),
         log_(node, {.apply = [this](const Json& command) { return apply(command); },
-                    .check = check,
+                    .validate = validate,
                     .save = [this] { return save(); },
                     .load = [this](const Json& snapshot) { load(snapshot); },
                     .linger = linger}) {
@@ -48,14 +48,14 @@ class KafkaLog {
     const auto reply = [this, request, offsets] {
       node_.reply(request, {{"type", "poll_ok"}, {"msgs", messages_from(offsets)}});
     };
-    // Consumers without keys are common, and their polls need no recent state.
+    // Consumers without keys are common, and their polls need no fresh state.
     if (offsets.empty()) return reply();
     log_.stale_read(reply);
   }
 
   void commit(const Message& request) {
     auto offsets = read_field<Offsets>(request.body, "offsets");
-    check_offsets(offsets);
+    validate_offsets(offsets);
     std::erase_if(offsets, [this](const auto& it) { return is_committed(it.first, it.second); });
     const auto reply = [this, request](const Json&) {
       node_.reply(request, {{"type", "commit_offsets_ok"}});
@@ -92,16 +92,16 @@ class KafkaLog {
 
   // The state machine.
 
-  static void check(const Json& command) {
+  static void validate(const Json& command) {
     const auto is = [&](const char* kind, std::size_t size) {
       return command.is_array() && command.size() == size && command[0] == kind;
     };
     if (is("send", 3) && command[1].is_string()) return;
-    if (is("commit", 2) && command[1].is_object()) return check_offsets(command[1]);
+    if (is("commit", 2) && command[1].is_object()) return validate_offsets(command[1]);
     throw_type_error("command", R"(["send", key, message] or ["commit", offsets])", command);
   }
 
-  static void check_offsets(const Json& offsets) {
+  static void validate_offsets(const Json& offsets) {
     for (const auto& [key, offset] : offsets.items()) read_uint53(offset, "offsets." + key);
   }
 

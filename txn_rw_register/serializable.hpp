@@ -14,7 +14,7 @@ class SerializableTransactions {
   explicit SerializableTransactions(Node& node)
       : log_(node,
              {.apply = [this](const Json& txn) { return run(txn); },
-              .check = validate_txn,
+              .validate = validate_txn,
               .save = [this] { return registers_; },
               .load = [this](const Json& state) { registers_ = state.get<Json::object_t>(); }}) {
     // This workload's clients stay connected after a timeout, so the deadline needs no margin. It

@@ -5,7 +5,7 @@
 namespace glomers::shared_log {
 
 void to_json(Json& json, const CommandBatch& batch) {
-  json = Json::array({batch.session, batch.number, batch.commands});
+  json = Json::array({batch.session, batch.seq, batch.commands});
 }
 
 StateMachine::StateMachine(Application application) : application_(std::move(application)) {
@@ -13,10 +13,10 @@ StateMachine::StateMachine(Application application) : application_(std::move(app
          "a SharedLog has the options `apply`, `save` and `load`");
 }
 
-void StateMachine::check(const Json& command) const {
+void StateMachine::validate(const Json& command) const {
   if (is_deeper_than(max_command_depth, command))
     throw_malformed("command", "is nested too deeply");
-  if (application_.check) application_.check(command);
+  if (application_.validate) application_.validate(command);
 }
 
 std::vector<CommandBatch> StateMachine::parse(Json batches) const {
@@ -24,9 +24,9 @@ std::vector<CommandBatch> StateMachine::parse(Json batches) const {
   std::vector<CommandBatch> parsed;
   for (Json& batch : batches) {
     if (!batch.is_array() || batch.size() != 3 || !batch[0].is_string() || !batch[2].is_array())
-      throw_malformed("batch", "must be [session, number, [command, ...]]");
+      throw_malformed("batch", "must be [session, seq, [command, ...]]");
     auto& commands = batch[2].get_ref<Json::array_t&>();
-    for (const Json& command : commands) check(command);
+    for (const Json& command : commands) validate(command);
     parsed.push_back({batch[0], read_uint53(batch[1], "batch[1]"), std::move(commands)});
   }
   return parsed;
@@ -40,7 +40,7 @@ std::size_t StateMachine::apply(std::int64_t number, Json slot) {
     if (is_applied(batch)) continue;  // L3
     std::vector<Json> outcomes;
     for (const Json& command : batch.commands) outcomes.push_back(run(command));
-    sessions_[batch.session] = {batch.number, std::move(outcomes)};
+    sessions_[batch.session] = {batch.seq, std::move(outcomes)};
   }
   ++next_slot_;
   const std::size_t bytes = to_text(slot).size();
@@ -57,13 +57,13 @@ Json StateMachine::run(const Json& command) {
   }
 }
 
-std::int64_t StateMachine::last_batch(const std::string& session) const {
+std::int64_t StateMachine::last_seq(const std::string& session) const {
   return sessions_.contains(session) ? sessions_.at(session).first : 0;
 }
 
 const Json& StateMachine::result(const CommandBatch& batch, std::size_t index) const {
   ensure(is_applied(batch), "L4: a command is acknowledged only after it is applied");
-  const auto& [last_number, outcomes] = sessions_.at(batch.session);
+  const auto& [seq, outcomes] = sessions_.at(batch.session);
   const Json& outcome = outcomes.at(index);
   if (!outcome.is_array()) throw RpcError::from_body(outcome);
   return outcome.at(0);
@@ -92,7 +92,7 @@ bool StateMachine::restore(const Json& snapshot) {
 
 // Updates for other nodes.
 
-/// Keeps the new slot, and as many earlier ones as are cheaper to send than a snapshot (rule 5).
+/// Keeps the new slot, and as many earlier slots as are cheaper to send than a snapshot (rule 5).
 void StateMachine::remember(RecentSlot slot) {
   while (recent_bytes_ > snapshot_bytes()) {
     recent_bytes_ -= recent_.front().bytes;
@@ -116,7 +116,7 @@ void StateMachine::apply_update(const Json& update) {
     restore(update);
   } else {
     std::int64_t number = read_uint53(read_field(update, "slot"), "slot");
-    if (number != next_slot_) throw_malformed("slot", "must be the one that this node asked for");
+    if (number != next_slot_) throw_malformed("slot", "must be the slot that this node asked for");
     for (Json& slot : read_field<std::vector<Json>>(update, "slots"))
       apply(number++, std::move(slot));
   }

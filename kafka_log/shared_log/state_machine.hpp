@@ -13,10 +13,10 @@
 namespace glomers::shared_log {
 
 /// Commands that one node submitted together. Every node receives every batch, so in JSON the
-/// fields have no names: ["session", number, [command, ...]].
+/// fields have no names: ["session", seq, [command, ...]].
 struct CommandBatch {
-  std::string session;      ///< identifies an incarnation of a node
-  std::int64_t number = 0;  ///< within the session; the first is 1
+  std::string session;   ///< the session id, which names an incarnation of a node
+  std::int64_t seq = 0;  ///< the sequence number within the session, from 1
   std::vector<Json> commands;
 };
 
@@ -28,20 +28,20 @@ void to_json(Json& json, const CommandBatch& batch);
 /// the log's slots, and snapshots that come from snapshot(), this class maintains two invariants:
 ///
 /// - L2. The state is the result of applying the slots before next_slot(), in order.
-/// - L3. A batch is applied once, however often it is in the log. A session proposes a batch only
-///   after its previous one has been applied, so one number per session identifies the duplicates.
+/// - L3. Each batch is applied once, even if it is in several slots. A session proposes batch n + 1
+///   only after batch n is applied, so deduplication needs just one sequence number per session.
 class StateMachine {
  public:
   /// See SharedLog::Options.
   struct Application {
     std::function<Json(const Json& command)> apply;
-    std::function<void(const Json& command)> check;
+    std::function<void(const Json& command)> validate;
     std::function<Json()> save;
     std::function<void(const Json& state)> load;
   };
 
-  /// A command may be nested this deeply. That is more than a client's request may be, and leaves
-  /// room for the message around it.
+  /// A command may be nested this deeply. That is deeper than a client's request may be, but still
+  /// leaves room for the message around the command.
   static constexpr int max_command_depth = 450;
   /// Snapshots count as at least this large, or a tiny state would be saved after every slot.
   static constexpr std::size_t min_snapshot_bytes = 8 << 10;
@@ -49,8 +49,8 @@ class StateMachine {
   explicit StateMachine(Application application);
 
   /// Throws if the command must not enter the log.
-  void check(const Json& command) const;
-  /// Reads an array of batches. Throws if it is malformed, or if check() does.
+  void validate(const Json& command) const;
+  /// Reads an array of batches. Throws if it is malformed, or if validate() does.
   std::vector<CommandBatch> parse(Json batches) const;
 
   /// Applies the next slot, and returns its size in bytes. Throws, and changes nothing, if it is
@@ -58,11 +58,11 @@ class StateMachine {
   std::size_t apply(std::int64_t number, Json slot);
   std::int64_t next_slot() const { return next_slot_; }
 
-  /// The number of the session's last applied batch, or 0.
-  std::int64_t last_batch(const std::string& session) const;
-  bool is_applied(const CommandBatch& it) const { return it.number <= last_batch(it.session); }
-  /// Returns or throws what Application::apply did for a command of the caller's open batch.
-  /// By L3, that is the last one of its session.
+  /// Returns the sequence number of the session's last applied batch, or 0.
+  std::int64_t last_seq(const std::string& session) const;
+  bool is_applied(const CommandBatch& it) const { return it.seq <= last_seq(it.session); }
+  /// Returns or throws what Application::apply did for a command of the caller's batch in
+  /// flight. By L3, that batch is the last in its session.
   const Json& result(const CommandBatch& batch, std::size_t index) const;
 
   Json snapshot();
@@ -72,14 +72,14 @@ class StateMachine {
   /// The size of the last snapshot that this node has made or received.
   std::size_t snapshot_bytes() const { return std::max(min_snapshot_bytes, snapshot_bytes_); }
 
-  /// Returns what another node lacks, given its next_slot(): the later slots if they are still in
-  /// memory, and otherwise a snapshot.
+  /// Returns what another node is missing, given its next_slot(): the later slots if they are still
+  /// in memory, and otherwise a snapshot.
   Json update_for(std::int64_t slot);
   /// Applies what update_for(next_slot()) returned. Throws if it is malformed.
   void apply_update(const Json& update);
 
  private:
-  /// The number of a session's last batch, and for each command [result] or the body of an error.
+  /// A session's last sequence number, and for each command of that batch, [result] or an error.
   /// Snapshots include these, so a node gets its results even if it skips its own batch.
   using Session = std::pair<std::int64_t, std::vector<Json>>;
 

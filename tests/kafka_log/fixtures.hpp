@@ -15,7 +15,7 @@ class List {
  public:
   explicit List(Node& node)
       : log_(node, {.apply = [this](const Json& value) { return apply(value); },
-                    .check = [](const Json& value) { read_value<std::string>(value, "value"); },
+                    .validate = [](const Json& value) { read_value<std::string>(value, "value"); },
                     .save = [this] { return values_; },
                     .load = [this](const Json& state) { state.get_to(values_); }}) {
     node.on("push", [this, &node](const Message& request) {

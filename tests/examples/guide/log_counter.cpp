@@ -8,7 +8,7 @@ int main() {
   Node node;
   std::int64_t sum = 0;
   SharedLog log(node, {.apply = [&](const Json& delta) { return sum += delta.get<std::int64_t>(); },
-                       .check = [](const Json& delta) { read_uint53(delta, "delta"); },
+                       .validate = [](const Json& delta) { read_uint53(delta, "delta"); },
                        .save = [&] { return sum; },
                        .load = [&](const Json& snapshot) { snapshot.get_to(sum); }});
 
