@@ -25,7 +25,7 @@ inline Json cas(const Json& key, const Json& from, const Json& to, bool create =
       {"type", "cas"}, {"key", key}, {"from", from}, {"to", to}, {"create_if_not_exists", create}};
 }
 
-/// The value of k that a client reads; -1 if there is no k yet.
+/// Returns the value that the client reads for the key "k", or -1 if the key does not exist.
 inline int value_of_k(Service& kv, const std::string& client) {
   return ask(kv, client, read("k")).value("value", -1);
 }

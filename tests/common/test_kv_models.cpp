@@ -15,20 +15,20 @@ TEST_CASE("lin-kv returns the last value, or Maelstrom's errors") {
   CHECK(missing["text"] == "key does not exist");
   CHECK(ask(kv, "n0", write("k", 5)) == Json{{"type", "write_ok"}});
   CHECK(ask(kv, "n1", read("k")) == Json{{"type", "read_ok"}, {"value", 5}});
-  const Json differs = ask(kv, "n0", cas("k", 1, 2));
-  CHECK(error_code(differs) == ErrorCode::precondition_failed);
-  CHECK(differs["text"] == "current value 5 is not 1");
+  const Json mismatch = ask(kv, "n0", cas("k", 1, 2));
+  CHECK(error_code(mismatch) == ErrorCode::precondition_failed);
+  CHECK(mismatch["text"] == "current value 5 is not 1");
   CHECK(ask(kv, "n0", cas("k", 5, 6))["type"] == "cas_ok");
   CHECK(ask(kv, "n0", read("k"))["value"] == 6);
 }
 
-TEST_CASE("cas creates a key only if it is asked to") {
+TEST_CASE("cas creates a missing key only with create_if_not_exists") {
   Service kv = lin_kv_model();
   CHECK(error_code(ask(kv, "n0", cas("k", 0, 1))) == ErrorCode::key_does_not_exist);
   CHECK(ask(kv, "n0", cas("k", 0, 1, true))["type"] == "cas_ok");
 }
 
-TEST_CASE("keys and values are any JSON, and of different types they differ") {
+TEST_CASE("keys and values may be any JSON, and values of different types are never equal") {
   Service kv = lin_kv_model();
   ask(kv, "n0", write(1, 1));
   ask(kv, "n0", write("1", "string"));
@@ -55,7 +55,7 @@ TEST_CASE("seq-kv shows a client its own writes") {
   }
 }
 
-TEST_CASE("seq-kv may show old values, but never goes back") {
+TEST_CASE("seq-kv may return stale values, but a client's reads are monotonic") {
   Service kv = seq_kv_model(Random(3));
   std::set<int> lags;
   int last = -1;
@@ -83,7 +83,7 @@ TEST_CASE("seq-kv chooses each allowed state with the same probability") {
   for (const auto& [value, count] : seen) CHECK((count > 600 && count < 900));
 }
 
-TEST_CASE("a change in seq-kv applies to the newest state") {
+TEST_CASE("a cas in seq-kv applies to the newest state") {
   Service kv = seq_kv_model(Random(3));
   for (int i = 0; i < 100; ++i) ask(kv, "n0", write("k", i));
   // Each of these clients could be shown the state in which k is 90.

@@ -16,7 +16,7 @@ TEST_CASE("adding a delay never overflows") {
   CHECK(add_delay(-1s, never - 1ns) == never - 1ns - 1s);
 }
 
-TEST_CASE("milliseconds convert with their fractions") {
+TEST_CASE("conversions to and from milliseconds keep fractions") {
   CHECK(to_ms(1500us) == 1.5);
   CHECK(from_ms(1.5) == 1500us);
 }
@@ -44,7 +44,7 @@ TEST_CASE("a seed gives the same random numbers on every platform") {
   CHECK(sum / 10'000 == Approx(1).epsilon(0.05));
 }
 
-TEST_CASE("random values include their lower bound, and exclude their upper bound") {
+TEST_CASE("random ranges include their lower bound and exclude their upper bound") {
   Random random(1);
   std::set<Time> times;
   for (int i = 0; i < 100; ++i) times.insert(random.between(5ns, 8ns));

@@ -5,23 +5,23 @@
 
 #include "glomers/message.hpp"
 
-// Errors that tests expect from nodes, or send in place of a service.
+// Messages that tests expect from a node, or send in place of a service or a peer.
 
 namespace glomers {
 
-/// The body of an error message.
-inline Json error_body(ErrorCode code, const std::string& text = "as the test says") {
+/// Returns the body of an error message.
+inline Json error_body(ErrorCode code, const std::string& text = "injected by the test") {
   return RpcError(code, text).to_body();
 }
 
-/// The code in the body of an error. Empty for any other body and for null.
+/// Returns an error's code, or nothing if the body is null or is not an error.
 inline std::optional<ErrorCode> error_code(const Json& body) {
   if (body.is_null() || body.at("type") != "error") return std::nullopt;
   return ErrorCode(body.at("code").get<int>());
 }
 
-/// The first batch that a CausalBroadcast on n1 sends, with one entry.
-inline Json batch_of(const Json& entry) {
+/// Returns the first delta that a CausalBroadcast on n1 would send after appending this entry.
+inline Json delta_of(const Json& entry) {
   return {{"type", "replicate"}, {"kind", "delta"}, {"from", 1},
           {"base_seq", 0},       {"seq", 2},        {"ranges", {{1, 0, entry}}}};
 }

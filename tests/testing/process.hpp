@@ -11,11 +11,11 @@
 #include <utility>
 #include <vector>
 
-/// A child process with its three streams.
+/// A child process, with pipes to its standard input, output and error.
 class Process {
  public:
   explicit Process(const std::vector<std::string>& command) {
-    signal(SIGPIPE, SIG_IGN);  // a child that ends early must not end the test
+    signal(SIGPIPE, SIG_IGN);  // a child that exits early must not kill the test
     std::vector<char*> argv;
     for (const auto& word : command) argv.push_back(const_cast<char*>(word.c_str()));
     argv.push_back(nullptr);
@@ -65,23 +65,23 @@ class Process {
     if (output_ >= 0) close(std::exchange(output_, -1));
   }
 
-  /// The next line of its output, without the newline; empty at the end.
+  /// Returns the next line of output without its newline, or "" at the end of the output.
   std::string read_line() {
     std::size_t end;
-    while ((end = read_ahead_.find('\n')) == std::string::npos)
-      if (!read_some(output_, read_ahead_)) return "";
-    const std::string line = read_ahead_.substr(0, end);
-    read_ahead_.erase(0, end + 1);
+    while ((end = buffered_output_.find('\n')) == std::string::npos)
+      if (!read_some(output_, buffered_output_)) return "";
+    const std::string line = buffered_output_.substr(0, end);
+    buffered_output_.erase(0, end + 1);
     return line;
   }
 
-  /// Waits at most this long for output.
+  /// Returns whether there is output to read, waiting for it until the timeout.
   bool has_output(int timeout_ms) {
     pollfd output = {output_, POLLIN, 0};
-    return !read_ahead_.empty() || poll(&output, 1, timeout_ms) > 0;
+    return !buffered_output_.empty() || poll(&output, 1, timeout_ms) > 0;
   }
 
-  /// All of standard error; waits until the process has ended.
+  /// Waits until the process exits, and returns everything that it wrote to standard error.
   std::string read_errors() {
     std::string text;
     while (read_some(errors_, text)) continue;
@@ -91,7 +91,7 @@ class Process {
   void send_signal(int number) { kill(pid_, number); }
   void wait_until_stopped() { waitpid(pid_, nullptr, WUNTRACED); }
 
-  /// Waits for the end. Returns the exit status, or 1000 + the signal that killed it.
+  /// Waits until the process exits. Returns its exit status, or 1000 + the signal that killed it.
   int wait() {
     int status = 0;
     waitpid(std::exchange(pid_, -1), &status, 0);
@@ -119,5 +119,5 @@ class Process {
 
   int pid_ = -1;
   int input_ = -1, output_ = -1, errors_ = -1;
-  std::string read_ahead_;
+  std::string buffered_output_;
 };

@@ -3,28 +3,28 @@
 
 using namespace glomers;
 
-TEST_CASE("the program starts") {
+TEST_CASE("the binary prints its help and answers init") {
   check_startup("txn_rw_register");
 }
 
-TEST_CASE("the stray words of Fly.io's command for 6c are logged, but a misspelt option is fatal") {
-  for (const std::string program :
+TEST_CASE("stray arguments in Fly.io's 6c command are logged, but a misspelt option is fatal") {
+  for (const std::string binary :
        {"txn_rw_register/txn_rw_register", "txn_rw_register/simple_txn_rw_register"}) {
-    SingleNode node(program, {"\u2013-nemesis", "partition"});
+    SingleNode node(binary, {"\u2013-nemesis", "partition"});
     node.close_input();
     CHECK(node.wait() == 0);
     CHECK_THAT(node.read_errors(), ContainsSubstring("ignored the argument 'partition'"));
-    CHECK(Process({BUILD "/" + program, "--hepl"}).wait() == 254);
+    CHECK(Process({BUILD "/" + binary, "--hepl"}).wait() == 254);
   }
 }
 
-TEST_CASE("the simple solution refuses malformed requests") {
+TEST_CASE("the simple solution rejects malformed requests") {
   for (const char* body :
        {R"({"type": "txn", "txn": [["w", 1]]})", R"({"type": "txn", "txn": [["append", 1, 2]]})"})
     check_malformed("txn_rw_register/simple_txn_rw_register", body);
 }
 
-TEST_CASE("the simple solution refuses internal messages from a client") {
+TEST_CASE("the simple solution rejects internal messages from a client") {
   SimpleNode node("txn_rw_register");
   CHECK(error_code(node.deliver("c1", {{"type", "replicate"}})) == ErrorCode::not_supported);
 }

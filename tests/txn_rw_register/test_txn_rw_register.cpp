@@ -10,13 +10,13 @@ using namespace glomers;
 
 namespace {
 
-Json txn(const std::vector<Json>& operations) {
-  return {{"type", "txn"}, {"txn", operations}};
+Json txn(const std::vector<Json>& micro_ops) {
+  return {{"type", "txn"}, {"txn", micro_ops}};
 }
 
 /// Runs a transaction and returns it with the values that it has read.
-Json run(TestCluster& c, const std::string& id, const std::vector<Json>& operations) {
-  return c.request(id, txn(operations)).at("txn");
+Json run(TestCluster& c, const std::string& id, const std::vector<Json>& micro_ops) {
+  return c.request(id, txn(micro_ops)).at("txn");
 }
 
 Json read(const Json& key) {
@@ -27,19 +27,19 @@ Json write(const Json& key, const Json& value) {
   return {"w", key, value};
 }
 
-/// Causal transactions on n0. The test plays n1.
+/// Causal transactions on n0. The test acts as n1.
 struct Replica : TestNode {
   Replica() : TestNode(install<CausalTransactions>()) { init("n0", {"n0", "n1"}); }
 
   std::int64_t wall_clock_us() { return node().wall_clock() / 1us; }
 
-  /// Waits for the next batch, and returns its writes: [key, value, time].
+  /// Waits for the next message with entries, and returns its writes as [key, value, time].
   std::vector<Json> next_writes() {
     std::vector<Json> writes;
     for (const Time end = now() + 60s; writes.empty() && now() < end; advance(100ms))
-      for (const Message& batch : take_sent_to("n1"))
-        for (const Json& run : batch.body.value("ranges", Json::array()))
-          std::copy_if(run.begin(), run.end(), std::back_inserter(writes),
+      for (const Message& message : take_sent_to("n1"))
+        for (const Json& range : message.body.value("ranges", Json::array()))
+          std::copy_if(range.begin(), range.end(), std::back_inserter(writes),
                        [](const Json& item) { return item.is_array(); });
     return writes;
   }
@@ -47,7 +47,7 @@ struct Replica : TestNode {
 
 }  // namespace
 
-TEST_CASE("a transaction reads what was written before, and its own writes") {
+TEST_CASE("a transaction reads earlier writes, including its own") {
   TestNode t(install<CausalTransactions>());
   t.init("n0", {"n0"});
   CHECK(t.request(txn({read(1), write(1, 5), read(1), write(1, 6), read("1")})) ==
@@ -57,28 +57,28 @@ TEST_CASE("a transaction reads what was written before, and its own writes") {
   CHECK(t.request(txn({})).at("txn") == Json::array());
 }
 
-TEST_CASE("a malformed transaction is refused, and writes nothing") {
+TEST_CASE("a malformed transaction is rejected, and writes nothing") {
   TestNode t(install<CausalTransactions>());
   t.init("n0", {"n0"});
-  for (const Json& operation :
+  for (const Json& micro_op :
        {Json({"x", 1, 2}), Json({"w", 1}), Json("w"), Json(), Json({1, 2, 3})})
-    CHECK(error_code(t.request(txn({write(1, 5), operation}))) == ErrorCode::malformed_request);
+    CHECK(error_code(t.request(txn({write(1, 5), micro_op}))) == ErrorCode::malformed_request);
   CHECK(error_code(t.request({{"type", "txn"}})) == ErrorCode::malformed_request);
   CHECK(error_code(t.request({{"type", "txn"}, {"txn", nullptr}})) == ErrorCode::malformed_request);
   CHECK(t.request(txn({read(1)})).at("txn") == Json::array({read(1)}));
 }
 
-TEST_CASE("a malformed write from another node is refused") {
+TEST_CASE("a malformed write from another node is rejected") {
   TestNode t(install<CausalTransactions>());
   t.init("n0", {"n0", "n1"});
   for (const Json& entry : {Json("x"), Json({1, 7}), Json({1, 7, "x"}), Json({1, 7, -1}),
                             Json({1, 7, 1, 1}), Json({{"a", 1}, {"b", 7}, {"c", 1}})})
-    CHECK(error_code(t.request(batch_of(entry), "n1")) == ErrorCode::malformed_request);
-  CHECK(t.request(batch_of({1, 7, 1000}), "n1").is_null());
+    CHECK(error_code(t.request(delta_of(entry), "n1")) == ErrorCode::malformed_request);
+  CHECK(t.request(delta_of({1, 7, 1000}), "n1").is_null());
   CHECK(t.request(txn({read(1)})).at("txn")[0][2] == 7);
 }
 
-TEST_CASE("a transaction's writes carry the wall clock's time, which moves on if it stands still") {
+TEST_CASE("a transaction's timestamp is the wall-clock time, but always increases") {
   Replica t;
   const std::int64_t now = t.wall_clock_us();
   t.request(txn({write(1, "a"), write(2, "a")}));
@@ -86,19 +86,19 @@ TEST_CASE("a transaction's writes carry the wall clock's time, which moves on if
   CHECK(t.next_writes() == std::vector<Json>{{1, "a", now}, {2, "a", now}, {3, "b", now + 1}});
 }
 
-TEST_CASE("a write replaces one from a node whose clock is ahead") {
+TEST_CASE("a write supersedes an earlier write from a node whose clock is ahead") {
   Replica t;
   const std::int64_t ahead = t.wall_clock_us() + 1'000'000;
-  Json batch = batch_of({1, "theirs", ahead});
-  batch["ranges"][0].push_back({2, "older", 1});  // must not set the clock back
-  batch["seq"] = 3;
-  t.deliver("n1", batch);
+  Json delta = delta_of({1, "theirs", ahead});
+  delta["ranges"][0].push_back({2, "older", 1});  // must not set the clock back
+  delta["seq"] = 3;
+  t.deliver("n1", delta);
   t.request(txn({write(1, "ours")}));
   CHECK(t.request(txn({read(1), read(2)})).at("txn") ==
         Json({{"r", 1, "ours"}, {"r", 2, "older"}}));
 }
 
-TEST_CASE("a write that has been replaced is not replicated") {
+TEST_CASE("a superseded write is not replicated") {
   Replica t;
   for (int value = 1; value <= 3; ++value) t.request(txn({write(1, value)}));
   const std::vector<Json> writes = t.next_writes();
@@ -106,37 +106,37 @@ TEST_CASE("a write that has been replaced is not replicated") {
   CHECK(writes[0][1] == 3);
 }
 
-TEST_CASE("a write that loses on arrival is not relayed") {
+TEST_CASE("a write that is already superseded when it arrives is not relayed") {
   TestNode t(install<CausalTransactions>());
   t.init("n0", {"n0", "n1", "n2"});
   t.request(txn({write(1, "winner")}));
-  t.deliver("n1", batch_of({1, "loser", 1}));
+  t.deliver("n1", delta_of({1, "loser", 1}));
   t.advance(1s);
   std::string sent;
   for (const Message& message : t.take_sent_to("n2")) sent += to_line(message);
   CHECK_THAT(sent, ContainsSubstring("winner") && !ContainsSubstring("loser"));
 }
 
-TEST_CASE("under load, the hub sends a batch every 120 ms") {
+TEST_CASE("under load, the hub sends a message every 120 ms") {
   TestCluster c(2, install<CausalTransactions>());
-  std::vector<Time> batches;
+  std::vector<Time> sent_at;
   c.set_latency([&](const Message& message) {
-    if (message.src == "n0") batches.push_back(c.now());
+    if (message.src == "n0") sent_at.push_back(c.now());
     return 1ms;
   });
   for (; c.now() < 2s; c.run_for(10ms))
     for (const std::string& id : c.ids()) run(c, id, {write(id, 1)});
-  REQUIRE(batches.size() >= 2);
-  CHECK(batches.back() - batches[batches.size() - 2] == 120ms);
+  REQUIRE(sent_at.size() >= 2);
+  CHECK(sent_at.back() - sent_at[sent_at.size() - 2] == 120ms);
 }
 
-TEST_CASE("a malformed serializable transaction from another node is refused") {
+TEST_CASE("a malformed serializable transaction from another node is rejected") {
   TestNode follower(install<SerializableTransactions>()),
       leader(install<SerializableTransactions>());
   follower.init("n1", {"n0", "n1"});
   leader.init("n0", {"n0", "n1"});
   follower.use("lin-kv", lin_kv_model());
-  follower.ask(txn({read(1)}));  // a node goes to lin-kv itself at first
+  follower.ask(txn({read(1)}));  // a node's first round goes directly to lin-kv
   follower.advance(1s);
   follower.ask(txn({write(1, 5)}));
   follower.advance(1s);
@@ -156,7 +156,7 @@ TEST_CASE("a snapshot restores the serializable registers") {
   CHECK(run(c, "n0", {read("first")})[0][2] == 1);
 }
 
-TEST_CASE("a serializable transaction sees all that came before it, even in a partition") {
+TEST_CASE("a serializable transaction sees all earlier transactions, even in a partition") {
   TestCluster c(2, install<SerializableTransactions>());
   c.cut("n0", "n1");
   run(c, "n1", {write(1, 0)});
@@ -164,7 +164,7 @@ TEST_CASE("a serializable transaction sees all that came before it, even in a pa
     CHECK(run(c, c.ids()[i % 2], {read(1), write(1, i + 1)})[0][2] == i);
 }
 
-TEST_CASE("a node that is cut off replies to every transaction, and all agree after healing") {
+TEST_CASE("a node that is cut off still runs transactions, and the nodes converge afterwards") {
   TestCluster c(2, install<CausalTransactions>());
   c.cut("n0", "n1");
   run(c, "n0", {write(1, "a"), write(2, "a")});
@@ -178,7 +178,7 @@ TEST_CASE("a node that is cut off replies to every transaction, and all agree af
   CHECK(run(c, "n1", {read(1), read(2)}) == values);
 }
 
-TEST_CASE("a write replaces what its node could read") {
+TEST_CASE("a write supersedes every write that its node has seen") {
   TestCluster c(2, install<CausalTransactions>());
   for (int i = 0; i < 5; ++i) run(c, "n0", {write(1, i)});
   c.run_for(1s);
@@ -187,11 +187,11 @@ TEST_CASE("a write replaces what its node could read") {
   for (const std::string& id : c.ids()) CHECK(run(c, id, {read(1)})[0][2] == "new");
 }
 
-TEST_CASE("a write of a restarted node replaces those from before") {
+TEST_CASE("a write on a restarted node supersedes the writes from before the restart") {
   TestCluster c(3, install<CausalTransactions>());
   for (const std::string& id : c.ids()) {
     for (int i = 0; i < 5; ++i) run(c, id, {write(1, i)});
-    c.run_for(20s);  // the clocks of two restarted nodes may differ by as much
+    c.run_for(20s);  // the clocks of two restarted nodes may differ by this much
     c.restart(id);
     run(c, id, {write(1, id)});
     c.run_for(1s);
@@ -207,8 +207,8 @@ TEST_CASE("transactions are atomic and causal, whatever happens to messages") {
         3, is_serializable ? install<SerializableTransactions>() : install<CausalTransactions>(),
         seed);
     c.make_flaky(30ms, 0.1);
-    // n0 counts, n1 copies what it reads from n0, and n2 what it reads from n1. So whoever reads a
-    // number must also read one that is at least as great from the node that it was copied from.
+    // n0 increments its key, n1 copies n0's key to its own, and n2 copies n1's key. Causality then
+    // requires that a copy is never greater than its source.
     Random random(seed);
     std::int64_t count = 0;
     const std::vector<Json> read_all = {read("n0"), read("n1"), read("n2"), read("n2 again")};
@@ -221,8 +221,8 @@ TEST_CASE("transactions are atomic and causal, whatever happens to messages") {
       const std::size_t self = random.below(3);
       const std::string& id = c.ids()[self];
       std::vector<std::int64_t> numbers;
-      for (const Json& operation : read_on(id))
-        numbers.push_back(operation[2].is_null() ? 0 : operation[2].get<std::int64_t>());
+      for (const Json& micro_op : read_on(id))
+        numbers.push_back(micro_op[2].is_null() ? 0 : micro_op[2].get<std::int64_t>());
       REQUIRE(numbers[0] >= numbers[1]);
       REQUIRE(numbers[1] >= numbers[2]);
       REQUIRE(numbers[2] == numbers[3]);
@@ -235,7 +235,7 @@ TEST_CASE("transactions are atomic and causal, whatever happens to messages") {
   }
 }
 
-TEST_CASE("acknowledged serializable transactions survive the death of all nodes") {
+TEST_CASE("acknowledged serializable transactions survive a crash of all nodes") {
   TestCluster c(3, install<SerializableTransactions>());
   for (const std::string& id : c.ids()) run(c, id, {write(id, 1), write("last", id)});
   c.restart_all();
@@ -244,18 +244,18 @@ TEST_CASE("acknowledged serializable transactions survive the death of all nodes
           Json({{"r", "n0", 1}, {"r", "n1", 1}, {"r", "n2", 1}, {"r", "last", "n2"}}));
 }
 
-TEST_CASE("a huge transaction, or one with a huge result, is refused and changes nothing") {
-  for (const Install& program :
+TEST_CASE("a transaction that is huge or has a huge result is rejected and changes nothing") {
+  for (const Install& application :
        {install<CausalTransactions>(), install<SerializableTransactions>()}) {
-    TestCluster c(3, program);
+    TestCluster c(3, application);
     const std::string large(200'000, 'x');
     run(c, "n2", {write(2, large)});
-    // Each transaction reads its own write, reads an earlier one, or is too large itself.
-    for (const auto& [operation, count] :
+    // Each transaction reads its own write, reads an earlier write, or is too large itself.
+    for (const auto& [micro_op, count] :
          {std::pair(read(1), 5'000), {read(2), 100}, {write(3, large), 5}}) {
-      std::vector<Json> operations = {write(1, large)};
-      operations.insert(operations.end(), count, operation);
-      const RpcError error = RpcError::from_body(c.request("n2", txn(operations)));
+      std::vector<Json> micro_ops = {write(1, large)};
+      micro_ops.insert(micro_ops.end(), count, micro_op);
+      const RpcError error = RpcError::from_body(c.request("n2", txn(micro_ops)));
       REQUIRE(error.definite());
       CHECK_THAT(error.what(), ContainsSubstring("the limit of"));
     }
@@ -274,7 +274,7 @@ TEST_CASE("causal transactions are always available, even after a long pause") {
   CHECK(c.reply_to(id).contains("txn"));
 }
 
-TEST_CASE("serializable transactions are available while lin-kv is, and otherwise expire") {
+TEST_CASE("serializable transactions need only lin-kv, and expire while it is unreachable") {
   TestCluster c(2, install<SerializableTransactions>());
   c.kill("n0");
   for (int i = 0; i < 2; ++i) CHECK(run(c, "n1", {write(1, i)})[0][2] == i);
@@ -285,13 +285,13 @@ TEST_CASE("serializable transactions are available while lin-kv is, and otherwis
   CHECK(run(c, "n1", {read(2)})[0][2].is_null());
 }
 
-TEST_CASE("a serializable transaction gets its reply for as long as its client waits") {
+TEST_CASE("a serializable transaction gets its reply until its client times out") {
   TestCluster c(1, install<SerializableTransactions>());
   c.set_latency(2450ms);
   CHECK(c.request("n0", txn({write(1, 5)})).contains("txn"));
 }
 
-TEST_CASE("no transaction aborts because of a conflict, but causal ones can lose an update") {
+TEST_CASE("no transaction aborts on a conflict, but causal transactions can lose an update") {
   const bool is_causal = GENERATE(true, false);
   TestCluster c(2, is_causal ? install<CausalTransactions>() : install<SerializableTransactions>());
   const std::int64_t first = c.ask("n0", txn({read(1), write(1, "a")}));
@@ -301,7 +301,7 @@ TEST_CASE("no transaction aborts because of a conflict, but causal ones can lose
   CHECK(read_the_same == is_causal);
 }
 
-TEST_CASE("the first crash loses the writes of 120 ms and a network delay at most") {
+TEST_CASE("the first crash loses at most the writes of the last 120 ms plus a network delay") {
   const std::string crashed = GENERATE("n0", "n1");
   const int writes = GENERATE(range(200, 212));
   TestCluster c(2, install<CausalTransactions>());
@@ -313,23 +313,24 @@ TEST_CASE("the first crash loses the writes of 120 ms and a network delay at mos
   CHECK(run(c, crashed == "n0" ? "n1" : "n0", {read(1)})[0][2] >= writes - 13);
 }
 
-TEST_CASE("if the hub is dead, a second crash loses the writes of at most 3.2 to 5.2 s") {
-  const auto [node_count, window] = GENERATE(table<std::size_t, Time>({{3, 3200ms}, {25, 5200ms}}));
+TEST_CASE("if the hub is dead, a second crash loses at most the last 3.2 to 5.2 s of writes") {
+  const auto [node_count, loss_bound] =
+      GENERATE(table<std::size_t, Time>({{3, 3200ms}, {25, 5200ms}}));
   TestCluster c(node_count, install<CausalTransactions>());
   c.run_for(10s);
   c.kill("n0");
   c.run_for(10min);
-  for (const Time end = c.now() + window; c.now() < end; c.run_for(100ms))
+  for (const Time end = c.now() + loss_bound; c.now() < end; c.run_for(100ms))
     run(c, c.ids().back(), {write(1, 1)});
   c.kill(c.ids().back());
   c.run_for(1min);
   CHECK(run(c, "n1", {read(1)})[0][2] == 1);
 }
 
-TEST_CASE("a transaction may have 9,000 small operations, and may read up to 4 MiB") {
-  for (const Install& program :
+TEST_CASE("a transaction may have 9,000 small micro-ops, and may read up to 4 MiB") {
+  for (const Install& application :
        {install<CausalTransactions>(), install<SerializableTransactions>()}) {
-    TestCluster c(1, program);
+    TestCluster c(1, application);
     CHECK(run(c, "n0", std::vector<Json>(9000, read(1))).size() == 9000);
     run(c, "n0", {write(1, std::string(1'000'000, 'x'))});
     CHECK(run(c, "n0", std::vector<Json>(4, read(1))).size() == 4);

@@ -28,10 +28,10 @@ TestCluster::TestCluster(std::size_t node_count, const Install& install, std::ui
 // Clients and time.
 
 std::int64_t TestCluster::ask(const std::string& node, Json body) {
-  body["msg_id"] = ++last_ask_;
+  body["msg_id"] = ++last_msg_id_;
   deliver({client_id, node, std::move(body)});
   run_for(0s);
-  return last_ask_;
+  return last_msg_id_;
 }
 
 Json TestCluster::reply_to(std::int64_t id) const {
@@ -52,7 +52,7 @@ void TestCluster::run_for(Time span) {
   while (run_next_event(deadline)) continue;
 }
 
-/// Returns false, with the clock at the deadline, if no event is due by then.
+/// Runs one event. If no event is due by the deadline, moves the clock there and returns false.
 bool TestCluster::run_next_event(Time deadline) {
   now_ = std::clamp(events_.next_due().value_or(never), now_, deadline);
   const auto event = events_.pop_due(now_);
@@ -131,7 +131,7 @@ void TestCluster::deliver(const Message& message) {
   }
   Member& member = member_of(message.dest);
   if (!member.node) return;
-  if (member.paused_at) return member.waiting.push_back(message);
+  if (member.paused_at) return member.inbox.push_back(message);
   Host(*member.node).deliver(message, now_, now_);
   finish_step(member);
 }
@@ -163,7 +163,7 @@ void TestCluster::start(const std::string& id, Time clock_error) {
 
 void TestCluster::kill(const std::string& id) {
   events_.cancel(member_of(id).wake_up_timer);
-  member_of(id).application.reset();  // first, because its destructor may use the node
+  member_of(id).application.reset();  // before the node, which its destructor may use
   member_of(id) = {};
 }
 
@@ -187,7 +187,7 @@ void TestCluster::resume(const std::string& id) {
   Member& member = member_of(id);
   if (!member.paused_at) return;
   // Like a real process, the node cannot tell when a message arrived during the pause.
-  for (const Message& message : std::exchange(member.waiting, {}))
+  for (const Message& message : std::exchange(member.inbox, {}))
     Host(*member.node).deliver(message, now_, *member.paused_at);
   member.paused_at.reset();
   finish_step(member);
