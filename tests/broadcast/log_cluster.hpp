@@ -13,12 +13,12 @@
 
 namespace glomers {
 
-/// A CausalBroadcast with nothing on top. `append` appends a value, and `read` returns all values.
-/// Each entry records what its origin held, so that every node can check the engine's guarantees. A
-/// violation ends the test with an InvariantError.
+/// A minimal application of CausalBroadcast: `append` appends a value, and `read` returns all
+/// values. Each entry records the version vector of its origin, so that every node can check the
+/// library's guarantees. A violation ends the test with an InvariantError.
 class LogNode {
  public:
-  /// Receives each value that a node holds.
+  /// Called for each value that is delivered to a node.
   using OnValue = std::function<void(const std::string& node, const Json& value)>;
 
   LogNode(Node& node, Time interval, OnValue on_value)
@@ -28,31 +28,31 @@ class LogNode {
                    {.deliver = [this](const CausalBroadcast::Entry& entry) { deliver(entry); },
                     .interval = interval}) {
     node.on("append", [this, &node](const Message& request) {
-      broadcast_.append({{"value", request.body.at("value")}, {"after", lengths_}});
+      broadcast_.append({{"value", request.body.at("value")}, {"after", versions_}});
       node.reply(request, {{"type", "append_ok"}});
     });
     node.on("read", [this, &node](const Message& request) {
-      for (const auto& [log, length] : required_)
-        ensure(lengths_[log] >= length, "a node that holds an entry holds what its origin held");
+      for (const auto& [origin, position] : required_)
+        ensure(versions_[origin] >= position, "a node that has an entry has all of its causes");
       node.reply(request, {{"type", "read_ok"}, {"values", values_}});
     });
   }
 
  private:
-  using Lengths = std::map<causal_broadcast::IncarnationId, causal_broadcast::Position>;
+  using VersionVector = causal_broadcast::VersionVector;
 
   void deliver(const CausalBroadcast::Entry& entry) {
-    ensure(entry.id.position == ++lengths_[entry.id.origin], "entries arrive once, and in order");
+    ensure(entry.id.position == ++versions_[entry.id.origin], "entries arrive once, and in order");
     values_.push_back(entry.value["value"]);
     on_value_(node_.id(), entry.value["value"]);
-    for (const auto& [log, length] : entry.value["after"].get<Lengths>())
-      required_[log] = std::max(required_[log], length);
+    for (const auto& [origin, position] : entry.value["after"].get<VersionVector>())
+      required_[origin] = std::max(required_[origin], position);
   }
 
   Node& node_;
   const OnValue on_value_;
-  Lengths lengths_;   ///< what this node holds
-  Lengths required_;  ///< what the origins of its entries held
+  VersionVector versions_;  ///< what this node has
+  VersionVector required_;  ///< the causes of this node's entries
   std::vector<Json> values_;
   CausalBroadcast broadcast_;
 };
@@ -63,7 +63,9 @@ class LogCluster : public TestCluster {
       : TestCluster(
             node_count,
             [this, interval](Node& node) {
-              const auto on_value = [this](const auto& id, const auto& v) { held_[id].insert(v); };
+              const auto on_value = [this](const auto& id, const auto& v) {
+                delivered_[id].insert(v);
+              };
               return std::make_shared<LogNode>(node, interval, on_value);
             },
             seed) {
@@ -71,12 +73,12 @@ class LogCluster : public TestCluster {
   }
 
   void kill(const std::string& id) {
-    held_.erase(id);
+    delivered_.erase(id);
     TestCluster::kill(id);
   }
 
   void restart(const std::string& id) {
-    held_.erase(id);
+    delivered_.erase(id);
     TestCluster::restart(id);
   }
 
@@ -85,24 +87,26 @@ class LogCluster : public TestCluster {
     appended_.insert(value);
   }
 
-  /// What a node holds. The node also checks that it holds their causes.
+  /// Returns a node's values. The node also checks that it has their causes.
   std::set<Json> values(const std::string& id) {
     return request(id, {{"type", "read"}}).at("values");
   }
 
-  bool holds(const std::string& id, const Json& value) { return values(id).contains(value); }
+  bool has_value(const std::string& id, const Json& value) { return values(id).contains(value); }
 
-  /// The same, but faster, and without that check.
-  bool has_delivered(const std::string& id, const Json& value) { return held_[id].contains(value); }
+  /// Like has_value(), but faster, because it does not check causality.
+  bool has_delivered(const std::string& id, const Json& value) {
+    return delivered_[id].contains(value);
+  }
 
-  /// The values that at least one running node holds.
+  /// Returns the values that at least one running node has.
   std::set<Json> surviving_values() const {
     std::set<Json> all;
-    for (const auto& [id, values] : held_) all.insert(values.begin(), values.end());
+    for (const auto& [id, values] : delivered_) all.insert(values.begin(), values.end());
     return all;
   }
 
-  /// Checks that all nodes hold everything that was appended, and have nothing left to send.
+  /// Checks that all nodes have everything that was appended, and that the cluster is quiescent.
   void check_converged() {
     for (const std::string& id : ids()) {
       INFO(id);
@@ -120,7 +124,7 @@ class LogCluster : public TestCluster {
 
  private:
   std::set<Json> appended_;
-  std::map<std::string, std::set<Json>> held_;  ///< by running node
+  std::map<std::string, std::set<Json>> delivered_;  ///< by running node
 };
 
 }  // namespace glomers

@@ -48,9 +48,9 @@ TEST_CASE("other nodes can read every value that a node accepts, however deeply 
   while (error_code(t.request(broadcast(value))) != ErrorCode::malformed_request)
     value = Json::array({value});
   t.advance(1s);
-  const std::vector<Message> batches = t.take_sent_to("n1");
-  REQUIRE(!batches.empty());
-  for (const Message& batch : batches) CHECK_NOTHROW(parse_message(to_line(batch)));
+  const std::vector<Message> messages = t.take_sent_to("n1");
+  REQUIRE(!messages.empty());
+  for (const Message& message : messages) CHECK_NOTHROW(parse_message(to_line(message)));
 }
 
 TEST_CASE("values reach the other side of a partition once it heals") {
@@ -68,7 +68,7 @@ TEST_CASE("values reach the other side of a partition once it heals") {
   for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1, 2}));
 }
 
-TEST_CASE("a longer interval takes fewer messages") {
+TEST_CASE("a longer interval results in fewer messages") {
   const auto messages = [](Time interval) {
     TestCluster c(5, install<Broadcast>(interval));
     for (int i = 0; i < 500; ++i) {
@@ -80,14 +80,14 @@ TEST_CASE("a longer interval takes fewer messages") {
   CHECK(messages(1300ms) * 2 < messages(250ms));
 }
 
-TEST_CASE("a node answers every request at once, even if it is cut off") {
+TEST_CASE("a node answers every request immediately, even if it is cut off") {
   TestCluster c(3, install<Broadcast>());
   c.isolate("n1");
   CHECK(c.reply_to(c.ask("n1", broadcast(1))) == Json({{"type", "broadcast_ok"}}));
   CHECK(c.reply_to(c.ask("n1", {{"type", "read"}})).at("messages") == Json({1}));
 }
 
-TEST_CASE("a value on a running node reaches every connected node, even a restarted one") {
+TEST_CASE("a value on a running node reaches every connected node, including restarted nodes") {
   TestCluster c(4, install<Broadcast>());
   c.request("n0", broadcast(1));
   c.run_for(30s);
@@ -101,7 +101,7 @@ TEST_CASE("a value on a running node reaches every connected node, even a restar
   for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1}));
 }
 
-TEST_CASE("once all nodes have all values, the cluster falls silent") {
+TEST_CASE("once all nodes have all values, the cluster becomes quiescent") {
   TestCluster c(3, install<Broadcast>());
   c.request("n1", broadcast(1));
   c.run_for(5s);
@@ -124,7 +124,7 @@ TEST_CASE("an acknowledged value is lost if every node that has it crashes") {
   for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1}));
 }
 
-TEST_CASE("a value may take up to 1 MiB") {
+TEST_CASE("a value may be up to 1 MiB in size") {
   TestCluster c(2, install<Broadcast>());
   CHECK(!error_code(c.request("n0", broadcast(std::string((1 << 20) - 100, 'x')))));
   CHECK(error_code(c.request("n0", broadcast(std::string(1 << 20, 'x')))) ==

@@ -13,12 +13,12 @@ std::map<std::string, Links> partitions(std::size_t n) {
   for (std::size_t a = 0; a < n; ++a)
     for (std::size_t b = 0; b < n; ++b) {
       if (a == b) continue;
-      const std::size_t up = (b + n - a) % n;  // steps from a to b in a ring
+      const std::size_t distance = (b + n - a) % n;  // hops from a to b around a ring
       if (a == 0 || b == 0) cuts["the hub is alone"].push_back({a, b});
       if (a + 1 == n || b + 1 == n) cuts["a spoke is alone"].push_back({a, b});
       if ((a <= n / 2) != (b <= n / 2)) cuts["two halves"].push_back({a, b});
-      if (up != 1 && up != n - 1) cuts["a ring of majorities"].push_back({a, b});
-      if (up != 1) cuts["a one-way ring"].push_back({a, b});
+      if (distance != 1 && distance != n - 1) cuts["a ring of majorities"].push_back({a, b});
+      if (distance != 1) cuts["a one-way ring"].push_back({a, b});
       if (a + 1 != b && b + 1 != a) cuts["a line"].push_back({a, b});
       if (a == 0 && b == 1) cuts["the hub does not reach a spoke"].push_back({a, b});
       if (a == 1 && b == 0) cuts["a spoke does not reach the hub"].push_back({a, b});
@@ -27,7 +27,7 @@ std::map<std::string, Links> partitions(std::size_t n) {
 }
 
 /// Whether a path of two-way links leads from one node to the other.
-bool is_path(const Links& cuts, std::size_t n, std::size_t from, std::size_t to) {
+bool has_path(const Links& cuts, std::size_t n, std::size_t from, std::size_t to) {
   std::vector<std::size_t> reached = {from};
   for (std::size_t i = 0; i < reached.size(); ++i)
     for (std::size_t next = 0; next < n; ++next)
@@ -38,8 +38,8 @@ bool is_path(const Links& cuts, std::size_t n, std::size_t from, std::size_t to)
   return std::count(reached.begin(), reached.end(), to) > 0;
 }
 
-/// Cuts the links and restarts the nodes whose bits are set. Then connected nodes must agree, and
-/// once the links have healed, all must agree and fall silent.
+/// Cuts the links and restarts the nodes whose bits are set. Checks that connected nodes then
+/// agree, and that after the links heal, all nodes agree and the cluster becomes quiescent.
 void check_graph(std::size_t n, unsigned cut_bits, unsigned restart_bits,
                  std::optional<std::size_t> origin) {
   INFO("cuts " << cut_bits << ", restarts " << restart_bits << ", origin " << origin.value_or(n));
@@ -88,19 +88,19 @@ constexpr Time latency_bound = 513ms;
 
 }  // namespace
 
-TEST_CASE("delivery and silence hold for every graph of three nodes and every set of restarts") {
+TEST_CASE("delivery and quiescence hold for every graph of three nodes and any restarts") {
   check_every_graph(3);
 }
 
-TEST_CASE("delivery and silence hold for every graph of four nodes and every set of restarts",
+TEST_CASE("delivery and quiescence hold for every graph of four nodes and any restarts",
           "[.slow]") {
   check_every_graph(4);
 }
 
-TEST_CASE("a batch from before a restart does not make the cluster fall silent too early") {
+TEST_CASE("a message from before a restart does not make the cluster quiescent too early") {
   for (const std::string restarted : {"n0", "n1"})
     for (int late = 0; late < 6; ++late) {
-      INFO(restarted << " restarts, and batch " << late << " arrives afterwards");
+      INFO(restarted << " restarts, and message " << late << " arrives afterwards");
       LogCluster c(2);
       const Time arrival = c.now() + 21s;
       int sent = 0;
@@ -119,19 +119,19 @@ TEST_CASE("a batch from before a restart does not make the cluster fall silent t
     }
 }
 
-TEST_CASE("in an idle cluster an entry is everywhere after two hops") {
+TEST_CASE("in an idle cluster, an entry reaches every node in two hops") {
   LogCluster c(3);
   c.set_latency(10ms);
   for (const std::string& id : c.ids()) {
     c.append(id, id);
     c.run_for(21ms);
-    for (const std::string& other : c.ids()) CHECK(c.holds(other, id));
+    for (const std::string& other : c.ids()) CHECK(c.has_value(other, id));
     c.run_for(10s);
   }
   c.check_converged();
 }
 
-TEST_CASE("a cluster to which nothing happens is quiescent") {
+TEST_CASE("a cluster without any appends is quiescent") {
   LogCluster c(5);
   const auto messages = c.message_count();
   CHECK(messages <= 6 * 4);  // six for each link
@@ -140,10 +140,10 @@ TEST_CASE("a cluster to which nothing happens is quiescent") {
 }
 
 TEST_CASE("a cluster becomes quiescent, however slow its network is") {
-  for (const Time time : {1s, 2s, 5s}) {
-    INFO(to_ms(time) << " ms");
+  for (const Time latency : {1s, 2s, 5s}) {
+    INFO(to_ms(latency) << " ms");
     LogCluster c(5);
-    c.set_latency(time);
+    c.set_latency(latency);
     for (int i = 0; i < 20; ++i) {
       c.append(c.ids()[static_cast<std::size_t>(i) % 5], i);
       c.run_for(500ms);
@@ -165,7 +165,7 @@ TEST_CASE("entries arrive once, in order and after their causes, however bad the
       if (random.chance(0.1)) c.heal();
       c.append(id, i);
       c.run_for(from_ms(50 * exponential(random)));
-      c.values(c.ids()[random.below(c.ids().size())]);  // checks the order
+      c.values(c.ids()[random.below(c.ids().size())]);  // checks causality
     }
     c.heal();
     c.run_for(10s);
@@ -175,7 +175,7 @@ TEST_CASE("entries arrive once, in order and after their causes, however bad the
   }
 }
 
-TEST_CASE("entries reach every node to which a path of two-way links leads") {
+TEST_CASE("entries reach every node that is connected by a path of two-way links") {
   for (const std::size_t n : {2U, 3U, 5U})
     for (const auto& [shape, cuts] : partitions(n)) {
       INFO(n << " nodes: " << shape);
@@ -187,7 +187,7 @@ TEST_CASE("entries reach every node to which a path of two-way links leads") {
       for (std::size_t from = 0; from < n; ++from)
         for (std::size_t to = 0; to < n; ++to) {
           INFO("from " << from << " to " << to);
-          if (is_path(cuts, n, from, to)) CHECK(c.holds(ids[to], ids[from]));
+          if (has_path(cuts, n, from, to)) CHECK(c.has_value(ids[to], ids[from]));
         }
       c.heal();
       c.run_for(3s);
@@ -195,17 +195,17 @@ TEST_CASE("entries reach every node to which a path of two-way links leads") {
     }
 }
 
-TEST_CASE("an entry reaches all survivors, whenever the hub dies") {
+TEST_CASE("an entry reaches all survivors, no matter when the hub crashes") {
   for (const std::string origin : {"n0", "n3"})
     for (Time delay = 150ms; delay < 5s; delay += 400ms) {
-      INFO("from " << origin << ", and the hub dies after " << to_ms(delay) << " ms");
+      INFO("from " << origin << ", and the hub crashes after " << to_ms(delay) << " ms");
       LogCluster c(5);
       for (const std::string id : {"n1", "n2", "n4"}) c.cut_one_way("n0", id);
       c.append(origin, 1);
       c.run_for(delay);
       c.kill("n0");
       c.run_for(8s);
-      for (const std::string id : {"n1", "n2", "n3", "n4"}) CHECK(c.holds(id, 1));
+      for (const std::string id : {"n1", "n2", "n3", "n4"}) CHECK(c.has_value(id, 1));
     }
 }
 
@@ -220,10 +220,10 @@ TEST_CASE("a restarted node catches up through a peer that was still empty when 
   c.heal();
   c.cut("n0", "n1");
   c.run_for(20s);
-  CHECK(c.holds("n1", 1));
+  CHECK(c.has_value("n1", 1));
 }
 
-TEST_CASE("each survivor probes a dead node at most once in four seconds") {
+TEST_CASE("each survivor probes a dead node at most once every four seconds") {
   for (const std::string dead : {"n0", "n3"}) {
     LogCluster c(5);
     c.kill(dead);
@@ -235,7 +235,7 @@ TEST_CASE("each survivor probes a dead node at most once in four seconds") {
   }
 }
 
-TEST_CASE("what a survivor holds reaches all survivors, after any faults and over any tree") {
+TEST_CASE("after any faults, the survivors converge if at least a spanning tree connects them") {
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     INFO("seed " << seed);
     Random random(seed);
@@ -261,7 +261,7 @@ TEST_CASE("what a survivor holds reaches all survivors, after any faults and ove
       c.run_for(random.between(0s, random.chance(0.1) ? 5s : 200ms));
     }
 
-    // From now on, each survivor is linked to one earlier survivor and perhaps to no other.
+    // With an even seed, the only remaining links form a random spanning tree of the survivors.
     c.set_latency(50ms);
     c.heal();
     std::vector<std::string> survivors(running.begin(), running.end());
@@ -276,7 +276,7 @@ TEST_CASE("what a survivor holds reaches all survivors, after any faults and ove
   }
 }
 
-TEST_CASE("a paused node does not stop the others, and catches up") {
+TEST_CASE("a paused node does not block the other nodes, and catches up when it resumes") {
   for (const std::string paused : {"n0", "n2"}) {
     INFO(paused);
     LogCluster c(3);
@@ -293,10 +293,10 @@ TEST_CASE("a paused node does not stop the others, and catches up") {
   }
 }
 
-TEST_CASE("a restarted node catches up, and goes on") {
+TEST_CASE("a restarted node catches up, and can append again") {
   for (const std::string victim : {"n0", "n1"})
     for (const bool is_lossy : {false, true}) {
-      INFO(victim << (is_lossy ? " with bad links" : ""));
+      INFO(victim << (is_lossy ? " with lossy links" : ""));
       LogCluster c(3);
       for (const std::string& id : c.ids()) c.append(id, "before " + id);
       c.run_for(2s);
@@ -312,7 +312,7 @@ TEST_CASE("a restarted node catches up, and goes on") {
     }
 }
 
-TEST_CASE("a node that restarts under load holds no entry without its causes") {
+TEST_CASE("a node that restarts under load never has an entry without its causes") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     INFO("seed " << seed);
     LogCluster c(3, seed, 20ms);
@@ -322,7 +322,7 @@ TEST_CASE("a node that restarts under load holds no entry without its causes") {
       c.append(c.ids()[random.below(3)], i);
       c.run_for(10ms);
       if (i % 30 == 20) c.restart(c.ids()[random.below(3)]);
-      for (const std::string& id : c.ids()) c.values(id);  // checks the order
+      for (const std::string& id : c.ids()) c.values(id);  // checks causality
     }
     c.run_for(10s);
     c.set_latency(1ms);
@@ -338,7 +338,7 @@ TEST_CASE("a restarted node catches up after its first message, or after five se
   c.run_for(10s);
   c.restart("n2");
   c.append("n0", "new");
-  c.run_for(260ms);  // the hub's next batch
+  c.run_for(260ms);  // until the hub's next message
   CHECK(c.values("n2").size() == 11);
 
   c.run_for(10s);
@@ -347,7 +347,7 @@ TEST_CASE("a restarted node catches up after its first message, or after five se
   CHECK(c.values("n2").size() == 11);
 }
 
-TEST_CASE("with equal delays and a settled star, a value takes two hops and 1.25 intervals") {
+TEST_CASE("in a settled star with constant latency, a value takes two hops and 1.25 intervals") {
   const std::string victim = GENERATE("", "n0", "n1", "n7");
   INFO(victim);
   Time slowest{0};
@@ -384,10 +384,10 @@ TEST_CASE("with equal delays and a settled star, a value takes two hops and 1.25
 TEST_CASE("only the first value after a fault may miss the latency bound") {
   LogCluster c(3);
   c.set_latency(100ms);
-  SECTION("an idle cluster does not notice that its hub has died") {
+  SECTION("an idle cluster does not notice that its hub has crashed") {
     c.kill("n0");
   }
-  SECTION("a late batch from n2's time as a hub makes n0 take it for an outsider") {
+  SECTION("a late message from when n2 was a hub makes n0 treat n2 as an outsider") {
     const Time healed = c.now() + 6s;
     c.set_latency([&c, healed](const Message& message) -> Time {
       const bool is_late = c.now() < healed && message.dest == "n0" && message.body.contains("hub");
@@ -434,12 +434,12 @@ TEST_CASE("a restarted node receives only the entries that are not superseded") 
   CHECK(greatest["n1"] == 100);
 }
 
-TEST_CASE("a node finds a hub in a few steps, even if half of a large cluster is dead") {
+TEST_CASE("a node finds a hub within seconds, even if half of a large cluster is dead") {
   LogCluster c(25);
   for (std::size_t i = 0; i < 12; ++i) c.kill(c.ids()[i]);
   c.append("n24", 1);
   c.run_for(5s);
-  CHECK(c.holds("n12", 1));
+  CHECK(c.has_value("n12", 1));
 }
 
 TEST_CASE("five nodes recover from a partition in under 0.8 s on average, and in at most 2 s") {
@@ -465,7 +465,7 @@ TEST_CASE("five nodes recover from a partition in under 0.8 s on average, and in
   CHECK(to_ms(total) / runs < 800);
 }
 
-TEST_CASE("an entry waits at a single bridge for at most about a second for each node beyond it") {
+TEST_CASE("an entry waits at a single bridge for at most about a second per node beyond it") {
   const std::size_t n = GENERATE(5U, 13U, 25U);
   LogCluster c(n);
   const auto& ids = c.ids();
@@ -485,14 +485,14 @@ TEST_CASE("replacing the hub takes a bounded number of messages, even at a laten
     const auto before = c.message_count();
     c.append("n7", 1);
     c.run_for(20s);
-    CHECK(c.holds("n24", 1));
+    CHECK(c.has_value("n24", 1));
     return c.message_count() - before;
   };
   CHECK(messages(100ms) <= 600);
   CHECK(messages(1s) <= 1500);
 }
 
-TEST_CASE("a partition leaves one line in the log for each change") {
+TEST_CASE("during a partition, each suspicion, new hub and catch-up is logged only once") {
   LogCluster c(3);
   c.isolate("n0");
   c.append("n0", "alone");
@@ -509,7 +509,7 @@ TEST_CASE("a partition leaves one line in the log for each change") {
   }
 }
 
-TEST_CASE("a node cannot append an entry that the other nodes would refuse") {
+TEST_CASE("a node cannot append an entry that the other nodes would reject") {
   TestNode t;
   std::vector<Json> delivered;
   CausalBroadcast broadcast(

@@ -7,7 +7,7 @@ using namespace glomers::causal_broadcast;
 
 namespace {
 
-/// Each run as [log, after, values].
+/// Returns the ranges as text, each in the form [origin, after, values].
 std::string ranges_after(const EntryLog& log, const VersionVector& versions) {
   std::string text;
   for (const EntryRange& range : log.ranges_after(versions))
@@ -23,7 +23,7 @@ Entries merge_into(EntryLog& log, const EntryRange& range) {
 
 }  // namespace
 
-TEST_CASE("a size counts logs and entries, even empty logs and erased entries") {
+TEST_CASE("a sequence number counts logs and entries, including empty logs and erased entries") {
   EntryLog log(1);
   CHECK(log.seq() == 1);
   log.erase(log.append(10));
@@ -46,7 +46,7 @@ TEST_CASE("E1: only its origin extends a log") {
   CHECK_THROWS_AS(merge_into(log, {1, 0, {10, 11}}), InvariantError);
 }
 
-TEST_CASE("runs contain exactly what lies beyond a version vector") {
+TEST_CASE("ranges contain exactly the entries beyond a version vector") {
   EntryLog log(1);
   merge_into(log, {2, 0, {20, 21}});
   CHECK(ranges_after(log, {}) == "[1,0,[]][2,0,[20,21]]");
@@ -55,7 +55,7 @@ TEST_CASE("runs contain exactly what lies beyond a version vector") {
   CHECK(ranges_after(log, {{1, 0}, {2, 5}, {3, 1}}).empty());
 }
 
-TEST_CASE("runs skip erased entries, but still reach the end of the log") {
+TEST_CASE("ranges skip erased entries, but still reach the end of the log") {
   EntryLog log(1);
   for (int value = 11; value <= 16; ++value) log.append(value);
   for (const Position position : {1, 4, 6}) log.erase({1, position});

@@ -4,7 +4,7 @@
 using namespace glomers;
 using namespace glomers::causal_broadcast;
 
-TEST_CASE("low nodes are the first to replace a silent hub") {
+TEST_CASE("low-numbered nodes are the first to take over from a silent hub") {
   const std::pair<NodeIndex, Time> cases[] = {{1, 2s}, {2, 2500ms}, {3, 2500ms}, {24, 4s}};
   for (const auto& [self, silence] : cases) {
     HubChoice choice(self, 2s);
@@ -15,7 +15,7 @@ TEST_CASE("low nodes are the first to replace a silent hub") {
   }
 }
 
-TEST_CASE("a node that loses its hub follows the lowest hub that it has heard from") {
+TEST_CASE("a node that loses its hub follows the lowest-numbered hub that it has heard from") {
   HubChoice choice(9, 2s);
   choice.on_message(3, 3);
   choice.on_message(4, 4);
@@ -33,7 +33,7 @@ TEST_CASE("a node that hears from its hub forgets the other hubs") {
   CHECK(choice.hub() == 9);
 }
 
-TEST_CASE("the lower of two hubs wins, and the other one's spokes go along") {
+TEST_CASE("when two hubs meet, the lower-numbered hub wins and takes over the other's spokes") {
   HubChoice choice(5, 2s);
   choice.on_silence(1min);
   choice.on_message(6, 6);

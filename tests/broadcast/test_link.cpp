@@ -47,15 +47,15 @@ std::multiset<int> values_in(const std::vector<EntryRange>& ranges) {
 
 }  // namespace
 
-TEST_CASE_METHOD(Ends, "a delta has what is new, except what came from its receiver") {
+TEST_CASE_METHOD(Ends, "a delta carries the new entries, except those from its receiver") {
   b.link.receive(a.send_new(1));
   a.link.receive(b.send_new(2));
-  const LinkMessage batch = a.send_new(3);
-  CHECK(batch.kind == Kind::delta);
-  CHECK(values_in(batch.ranges) == std::multiset{3});
+  const LinkMessage delta = a.send_new(3);
+  CHECK(delta.kind == Kind::delta);
+  CHECK(values_in(delta.ranges) == std::multiset{3});
 }
 
-TEST_CASE_METHOD(Ends, "a repeated batch changes nothing") {
+TEST_CASE_METHOD(Ends, "a duplicate message changes nothing") {
   const LinkMessage first = a.send_new(1);
   b.link.receive(first);
   b.link.receive(a.send_new(2));
@@ -64,7 +64,7 @@ TEST_CASE_METHOD(Ends, "a repeated batch changes nothing") {
   CHECK(b.link.receive(a.send_new(3)).size() == 1);
 }
 
-TEST_CASE_METHOD(Ends, "a probe has no entries, and shows a gap if any were withheld") {
+TEST_CASE_METHOD(Ends, "a probe is empty, and reveals a gap if entries were withheld") {
   const bool has_withheld = GENERATE(false, true);
   if (has_withheld) {
     a.log.append(1);
@@ -77,7 +77,7 @@ TEST_CASE_METHOD(Ends, "a probe has no entries, and shows a gap if any were with
   CHECK(b.link.needs_repair() == has_withheld);
 }
 
-TEST_CASE_METHOD(Ends, "B2: a batch without its base is not applied, and a catch-up follows") {
+TEST_CASE_METHOD(Ends, "B2: a delta without its base is not applied, and a catch-up follows") {
   b.link.receive(a.send_new(1));
   a.send_new(2);
   CHECK(b.link.receive(a.send_new(3)).empty());
@@ -94,26 +94,25 @@ TEST_CASE_METHOD(Ends, "B2: a batch without its base is not applied, and a catch
   CHECK(!a.link.needs_repair());
 }
 
-TEST_CASE_METHOD(Ends, "a gap that has closed is not reported") {
-  const std::array batches = {a.send_new(1), a.send_new(2), a.send_new(3)};
-  CHECK(b.link.receive(batches[2]).empty());
-  CHECK(b.link.receive(batches[1]).empty());
-  CHECK(b.link.receive(batches[0]).size() == 3);
+TEST_CASE_METHOD(Ends, "no NACK is sent for a gap that has already closed") {
+  const std::array deltas = {a.send_new(1), a.send_new(2), a.send_new(3)};
+  CHECK(b.link.receive(deltas[2]).empty());
+  CHECK(b.link.receive(deltas[1]).empty());
+  CHECK(b.link.receive(deltas[0]).size() == 3);
   CHECK(!b.link.send().nack);
 }
 
-TEST_CASE_METHOD(Ends,
-                 "a stale report of a gap gets no catch-up, but a lost catch-up is repeated") {
+TEST_CASE_METHOD(Ends, "a stale NACK gets no catch-up, but a lost catch-up is sent again") {
   a.send_new(1);
   b.link.receive(a.send_new(2));
-  const LinkMessage report = b.link.send();
+  const LinkMessage with_nack = b.link.send();
   b.link.receive(a.send_new(3));
-  const LinkMessage stale_report = b.link.send();
-  REQUIRE(stale_report.nack);
+  const LinkMessage with_stale_nack = b.link.send();
+  REQUIRE(with_stale_nack.nack);
 
-  a.link.receive(report);
+  a.link.receive(with_nack);
   CHECK(a.link.send().kind == Kind::catch_up);
-  a.link.receive(stale_report);
+  a.link.receive(with_stale_nack);
   CHECK(!a.link.needs_repair());
 
   b.link.receive(a.link.send());
@@ -121,7 +120,7 @@ TEST_CASE_METHOD(Ends,
   CHECK(b.link.receive(a.link.send()).size() == 3);
 }
 
-TEST_CASE("B1: a batch does not omit what an earlier incarnation has sent") {
+TEST_CASE("B1: a message does not omit what an earlier incarnation of its receiver has sent") {
   End fresh(3);
   fresh.link.receive(End(4).send_new(1));
   End restarted(5);
@@ -129,7 +128,7 @@ TEST_CASE("B1: a batch does not omit what an earlier incarnation has sent") {
   CHECK(fresh.link.send().kind == Kind::probe);
 }
 
-TEST_CASE_METHOD(Ends, "B2: a batch for an earlier incarnation is not applied") {
+TEST_CASE_METHOD(Ends, "B2: a message for an earlier incarnation is not applied") {
   a.send_new(1);
   b.link.receive(a.link.send());
   a.link.receive(b.link.send());
@@ -138,7 +137,8 @@ TEST_CASE_METHOD(Ends, "B2: a batch for an earlier incarnation is not applied") 
   CHECK(restarted.link.needs_repair());
 }
 
-TEST_CASE_METHOD(Ends, "P1: states are the same only if one contains the other and is no larger") {
+TEST_CASE_METHOD(
+    Ends, "P1: equal sequence numbers mean equal states only if one state contains the other") {
   const LinkMessage probe = a.link.send();
   b.link.receive(probe);
   CHECK(b.link.has_same_state(probe));
@@ -148,15 +148,15 @@ TEST_CASE_METHOD(Ends, "P1: states are the same only if one contains the other a
   CHECK(!b.link.has_same_state(probe));
 
   a.send_new(2);
-  const LinkMessage of_equal_seq = a.link.send();
-  b.link.receive(of_equal_seq);
-  REQUIRE(of_equal_seq.seq == b.log.seq());
-  CHECK(!b.link.has_same_state(of_equal_seq));
+  const LinkMessage with_equal_seq = a.link.send();
+  b.link.receive(with_equal_seq);
+  REQUIRE(with_equal_seq.seq == b.log.seq());
+  CHECK(!b.link.has_same_state(with_equal_seq));
 }
 
-TEST_CASE("a node that gains anything from a batch gains its sender's whole state") {
+TEST_CASE("a node that gains any entry from a message gains the sender's whole state") {
   struct Sent {
-    LinkMessage batch;
+    LinkMessage message;
     std::multiset<int> state;
   };
   const auto state_of = [](const End& end) { return values_in(end.log.ranges_after({})); };
@@ -177,9 +177,9 @@ TEST_CASE("a node that gains anything from a batch gains its sender's whole stat
       const std::vector<Sent>& inbox = sent_to[side];
       if (inbox.empty()) continue;
       const Sent& sent = random.chance(0.7) ? inbox.back() : inbox[random.below(inbox.size())];
-      if (!end.link.receive(sent.batch).empty())
+      if (!end.link.receive(sent.message).empty())
         REQUIRE(std::ranges::includes(state_of(end), sent.state));
-      if (end.link.has_same_state(sent.batch)) REQUIRE(state_of(end) == sent.state);
+      if (end.link.has_same_state(sent.message)) REQUIRE(state_of(end) == sent.state);
     }
   }
 }

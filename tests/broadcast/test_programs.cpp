@@ -3,23 +3,23 @@
 
 using namespace glomers;
 
-TEST_CASE("the program starts") {
+TEST_CASE("the binary prints its help and answers init") {
   check_startup("broadcast");
 }
 
-TEST_CASE("the program explains an option that it refuses") {
-  Process program({BUILD "/broadcast/broadcast", "--interval-ms", "0"});
-  CHECK(program.wait() == 254);
-  CHECK_THAT(program.read_errors(), ContainsSubstring("from 1 to 60000"));
+TEST_CASE("the binary explains an option that is out of range") {
+  Process binary({BUILD "/broadcast/broadcast", "--interval-ms", "0"});
+  CHECK(binary.wait() == 254);
+  CHECK_THAT(binary.read_errors(), ContainsSubstring("from 1 to 60000"));
 }
 
-TEST_CASE("the simple broadcast refuses malformed requests") {
+TEST_CASE("the simple broadcast rejects malformed requests") {
   for (const char* body : {R"({"type": "broadcast"})", R"({"type": "broadcast", "message": "1"})",
                            R"({"type": "broadcast", "message": 18446744073709551615})"})
     check_malformed("broadcast/simple_broadcast", body);
 }
 
-TEST_CASE("the simple broadcast refuses internal messages from a client") {
+TEST_CASE("the simple broadcast rejects internal messages from a client") {
   SimpleNode node("broadcast");
   CHECK(error_code(node.deliver("c1", {{"type", "gossip"}})) == ErrorCode::not_supported);
   CHECK(error_code(node.deliver("c1", {{"type", "ack"}})) == ErrorCode::not_supported);

@@ -11,11 +11,11 @@ using Nodes = std::vector<NodeIndex>;
 constexpr bool same_state = true;
 constexpr bool other_state = false;
 
-/// One of four nodes, and its clock.
+/// The Star of one node in a four-node cluster, with a clock.
 struct ClockedStar : Star {
   explicit ClockedStar(NodeIndex self, Time interval = 200ms) : Star(self, 4, interval) {}
 
-  /// Flushes, and returns who gets a batch.
+  /// Flushes, and returns the nodes that get a message.
   Nodes receivers() {
     Nodes nodes;
     for (const auto& [index, status] : flush(now)) nodes.push_back(index);
@@ -39,7 +39,7 @@ struct ClockedStar : Star {
     return nodes;
   }
 
-  /// The same, without the batches for n0.
+  /// Like run_for(), but ignores the messages for n0.
   Nodes probes_during(Time span) {
     Nodes nodes = run_for(span);
     std::erase(nodes, NodeIndex{0});
@@ -47,13 +47,13 @@ struct ClockedStar : Star {
   }
 
   Time now{0};
-  std::map<NodeIndex, Status> keeps_hearing;
+  std::map<NodeIndex, Status> keeps_hearing;  ///< statuses that arrive before every tick
   Nodes suspects;
 };
 
 }  // namespace
 
-TEST_CASE("growth goes to all neighbours but its source") {
+TEST_CASE("a state change is sent to all neighbours except its source") {
   ClockedStar hub(0);
   hub.on_state_change(2);
   CHECK(hub.receivers() == Nodes{1, 3});
@@ -74,7 +74,7 @@ TEST_CASE("the hub sends at most once per interval, and a spoke at most four tim
   }
 }
 
-TEST_CASE("P1: a peer is in sync from when it shows the same state until the next growth") {
+TEST_CASE("P1: a peer that shows the same state is in sync until the next state change") {
   ClockedStar hub(0);
   hub.on_status(1, {}, same_state);
   hub.on_status(2, {}, same_state);
@@ -87,17 +87,17 @@ TEST_CASE("P1: a peer is in sync from when it shows the same state until the nex
   CHECK(!hub.are_all_in_sync());
 }
 
-TEST_CASE("P1: a spoke adopts only marks that its own hub has for the same state") {
-  const auto is_n3_marked = [](NodeIndex sender, const Status& status, bool has_same_state) {
+TEST_CASE("P1: a sibling is in sync only if the spoke's hub reports that for the same state") {
+  const auto is_n3_in_sync = [](NodeIndex sender, const Status& status, bool has_same_state) {
     ClockedStar spoke(1);
     spoke.on_status(sender, status, has_same_state);
     return !spoke.status_for(3).wants_reply;
   };
-  CHECK(is_n3_marked(0, {.is_star_in_sync = true}, same_state));
-  CHECK(!is_n3_marked(0, {.is_star_in_sync = false}, same_state));
-  CHECK(!is_n3_marked(0, {.is_star_in_sync = true}, other_state));
-  CHECK(!is_n3_marked(0, {.outsiders = {3}, .is_star_in_sync = true}, same_state));
-  CHECK(!is_n3_marked(2, {.hub = 2, .is_star_in_sync = true}, same_state));
+  CHECK(is_n3_in_sync(0, {.is_star_in_sync = true}, same_state));
+  CHECK(!is_n3_in_sync(0, {.is_star_in_sync = false}, same_state));
+  CHECK(!is_n3_in_sync(0, {.is_star_in_sync = true}, other_state));
+  CHECK(!is_n3_in_sync(0, {.outsiders = {3}, .is_star_in_sync = true}, same_state));
+  CHECK(!is_n3_in_sync(2, {.hub = 2, .is_star_in_sync = true}, same_state));
 }
 
 TEST_CASE("P2: a spoke probes its siblings in turn, if its hub never gets them in sync") {
@@ -107,8 +107,7 @@ TEST_CASE("P2: a spoke probes its siblings in turn, if its hub never gets them i
   CHECK(spoke.probes_during(3min) == Nodes{2, 3, 2});
 }
 
-TEST_CASE(
-    "a node probes one outsider per second, and each every four seconds until it is in sync") {
+TEST_CASE("a node probes one outsider per second, and each out-of-sync outsider every 4 s") {
   ClockedStar spoke(1);
   spoke.keeps_hearing[0] = {.outsiders = {2, 3}};
   CHECK(spoke.probes_during(1s) == Nodes{2});
@@ -116,16 +115,16 @@ TEST_CASE(
   CHECK(spoke.probes_during(4s) == Nodes{2, 3});
   spoke.on_status(2, {.wants_reply = false}, same_state);
   CHECK(spoke.probes_during(8s) == Nodes{3, 3});
-  CHECK(spoke.status_for(0).outsiders.empty());  // only a hub lists them
+  CHECK(spoke.status_for(0).outsiders.empty());  // only a hub lists outsiders
 }
 
-TEST_CASE("a spoke that its hub does not hear has no siblings") {
+TEST_CASE("a spoke has no siblings if its hub lists it as an outsider") {
   ClockedStar spoke(1);
   spoke.keeps_hearing[0] = {.outsiders = {1}};
   CHECK(spoke.probes_during(2s) == Nodes{2, 3});
 }
 
-TEST_CASE("P3: a node replies once, as soon as it is not waiting itself") {
+TEST_CASE("P3: a node replies once, as soon as it is no longer waiting for the peer") {
   ClockedStar hub(0);
   hub.on_status(1, {.wants_reply = true}, same_state);
   hub.on_status(2, {.wants_reply = false}, same_state);
@@ -145,11 +144,11 @@ TEST_CASE("neighbours get a heartbeat every second until the whole star is in sy
 
   ClockedStar hub(0);
   hub.keeps_hearing = {{1, {}}, {2, {}}, {3, {}}};
-  hub.run_for(40s);  // until it has stopped recruiting
+  hub.run_for(40s);  // until it stops sending heartbeats to outsiders
   CHECK(hub.run_for(2s) == Nodes{1, 2, 3, 1, 2, 3});
 }
 
-TEST_CASE("a spoke that is silent for 2.5 s becomes an outsider, until it follows again") {
+TEST_CASE("a spoke that is silent for 2.5 s is an outsider until it follows the hub again") {
   ClockedStar hub(0);
   hub.keeps_hearing = {{1, {}}, {2, {.hub = 2}}};
   hub.on_status(1, {}, same_state);
@@ -163,13 +162,13 @@ TEST_CASE("a spoke that is silent for 2.5 s becomes an outsider, until it follow
   CHECK(hub.is_neighbour(3));
 }
 
-TEST_CASE("timeouts grow with an interval above a second") {
+TEST_CASE("timeouts grow with the interval if it exceeds a second") {
   ClockedStar spoke(1, 4s);
   CHECK(spoke.run_for(9s) == Nodes{0, 0, 0});
   CHECK(spoke.suspects.empty());
 }
 
-TEST_CASE("a hub recruits for 30 s after each growth") {
+TEST_CASE("a hub sends heartbeats to outsiders for 30 s after each state change") {
   ClockedStar hub(0);
   hub.run_for(40s);
   CHECK(hub.run_for(28s).size() == 3 * 7);
@@ -189,7 +188,7 @@ TEST_CASE("a new hub announces itself to all nodes, and a new spoke to its hub")
   CHECK(star.is_neighbour(0));
 }
 
-TEST_CASE("a new hub gets the whole timeout") {
+TEST_CASE("a spoke restarts its timeout when it moves to a new hub") {
   ClockedStar spoke(3);
   spoke.on_status(1, {.hub = 1}, other_state);
   spoke.run_for(5s);
