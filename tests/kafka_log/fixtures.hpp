@@ -36,7 +36,7 @@ class List {
 
  private:
   std::size_t apply(const Json& value) {
-    if (value == "refuse") throw RpcError(ErrorCode::abort, "as requested");
+    if (value == "reject") throw RpcError(ErrorCode::abort, "as requested");
     values_.push_back(value);
     return values_.size() - 1;
   }
@@ -52,14 +52,14 @@ inline Json push(const std::string& value) {
 inline const Json get_list = {{"type", "list"}};
 inline const Json get_latest_list = {{"type", "list"}, {"linearizable", true}};
 
-/// lin-kv, which a test can also read and write by itself.
+/// A lin-kv that the test can also read and write directly.
 class Store {
  public:
   Json serve(const Message& request) {
     REQUIRE(request.body.at("key").get<std::string>().starts_with(log_key_prefix));
     return model_(request).value();
   }
-  /// Null if the key does not exist.
+  /// Returns null if the key does not exist.
   Json read(const std::string& key) {
     return call({{"type", "read"}, {"key", log_key_prefix + key}}).value("value", Json());
   }
@@ -77,15 +77,15 @@ inline Json list_of(const Json& element) {
   return Json::array({element});
 }
 
-/// A slot with one batch, which has one command.
-inline Json slot_of(const std::string& session, std::int64_t number, const Json& command) {
-  return list_of(CommandBatch{session, number, std::vector<Json>(1, command)});
+/// Returns a slot with one batch of one command.
+inline Json slot_of(const std::string& session, std::int64_t seq, const Json& command) {
+  return list_of(CommandBatch{session, seq, std::vector<Json>(1, command)});
 }
 
-/// A slot whose text has exactly this size.
-inline Json slot_with_size(std::int64_t number, std::size_t bytes) {
-  const std::size_t frame = to_text(slot_of("s", number, "")).size();
-  return slot_of("s", number, std::string(bytes - frame, 'x'));
+/// Returns a slot whose JSON text has exactly this many bytes.
+inline Json slot_with_size(std::int64_t seq, std::size_t bytes) {
+  const std::size_t overhead = to_text(slot_of("s", seq, "")).size();
+  return slot_of("s", seq, std::string(bytes - overhead, 'x'));
 }
 
 }  // namespace glomers::shared_log

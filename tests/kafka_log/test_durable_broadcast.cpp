@@ -4,7 +4,7 @@
 
 using namespace glomers;
 
-TEST_CASE("the values of a durable broadcast survive the death of all nodes") {
+TEST_CASE("the values of a durable broadcast survive a crash of all nodes") {
   TestCluster c(3, install<DurableBroadcast>());
   const Json values = {-1, UINT64_MAX, {-1}, {UINT64_MAX}, 0, 1, "1"};
   for (std::size_t i = 0; i < 2 * values.size(); ++i) {

@@ -4,17 +4,17 @@
 
 using namespace glomers;
 
-TEST_CASE("the program starts") {
+TEST_CASE("the binary prints its help and answers init") {
   check_startup("kafka_log");
 }
 
-TEST_CASE("the program explains an option that it refuses") {
-  Process program({BUILD "/kafka_log/kafka_log", "--linger-ms", "-1"});
-  CHECK(program.wait() == 254);
-  CHECK_THAT(program.read_errors(), ContainsSubstring("from 0 to 500"));
+TEST_CASE("the binary explains an option that is out of range") {
+  Process binary({BUILD "/kafka_log/kafka_log", "--linger-ms", "-1"});
+  CHECK(binary.wait() == 254);
+  CHECK_THAT(binary.read_errors(), ContainsSubstring("from 0 to 500"));
 }
 
-TEST_CASE("the simple log refuses malformed requests") {
+TEST_CASE("the simple log rejects malformed requests") {
   for (const char* body :
        {R"({"type": "send", "key": 1, "msg": 1})", R"({"type": "poll", "offsets": {"k": -1}})",
         R"({"type": "commit_offsets", "offsets": {"k": "1"}})",
@@ -22,7 +22,7 @@ TEST_CASE("the simple log refuses malformed requests") {
     check_malformed("kafka_log/simple_kafka_log", body);
 }
 
-TEST_CASE("the simple log retries a send only while its client waits") {
+TEST_CASE("the simple log retries a send only until the reply deadline") {
   SimpleNode node("kafka_log");
   Json next = node.deliver("c1", {{"type", "send"}, {"key", "k"}, {"msg", 1}});
   while (!next.is_null() && node.now < 10s) {
