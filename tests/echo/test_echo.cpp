@@ -4,7 +4,7 @@
 
 using namespace glomers;
 
-TEST_CASE("the program starts") {
+TEST_CASE("the binary prints its help and answers init") {
   check_startup("echo");
 }
 

@@ -30,7 +30,7 @@ struct Scripted : TestNode {
   std::int64_t ask_read() { return ask({{"type", "read"}}); }
   bool is_quiet() { return take_sent_to("seq-kv").empty(); }
 
-  /// Returns the next request to seq-kv, which must have this type. Ignores its repetitions.
+  /// Returns the next request to seq-kv, which must have this type. Ignores its retries.
   Message expect(const std::string& type) {
     const std::vector<Message> sent = take_sent_to("seq-kv");
     REQUIRE(!sent.empty());
@@ -41,8 +41,8 @@ struct Scripted : TestNode {
 
   void accept(const std::string& type) { reply(expect(type), {{"type", type + "_ok"}}); }
 
-  /// Replies to the reads, which must be for exactly these keys.
-  void show_totals(const std::map<std::string, int>& totals) {
+  /// Answers the pending reads with these totals. The reads must be for exactly these keys.
+  void reply_with_totals(const std::map<std::string, int>& totals) {
     std::map<std::string, Message> reads;
     for (const Message& read : take_sent_to("seq-kv")) reads.emplace(read.body.at("key"), read);
     REQUIRE(reads.size() == totals.size());
@@ -61,7 +61,7 @@ TEST_CASE("an add of zero is acknowledged without a write") {
   CHECK(t.is_quiet());
 }
 
-TEST_CASE("adds that arrive during a write share the next one") {
+TEST_CASE("adds that arrive during a write share the next write") {
   Scripted t;
   const std::int64_t first = t.ask(add(1)), second = t.ask(add(2)), third = t.ask(add(4));
   t.accept("cas");
@@ -76,7 +76,7 @@ TEST_CASE("adds that arrive during a write share the next one") {
   CHECK(t.is_quiet());
 }
 
-TEST_CASE("an add that expires while it waits is forgotten, but its delta counts") {
+TEST_CASE("a pending add that expires gets no reply, but its delta still counts") {
   Scripted t;
   t.ask(add(1));
   t.ask(add(2));
@@ -91,7 +91,7 @@ TEST_CASE("an add that expires while it waits is forgotten, but its delta counts
   CHECK(t.log_lines().size() == lines);  // no late reply was dropped
 }
 
-TEST_CASE("an add whose write reports an error is acknowledged if the record shows it") {
+TEST_CASE("an add whose write returns an error is acknowledged if the record was stored") {
   Scripted t;
   const auto id = t.ask(add(3));
   const Message cas = t.expect("cas");
@@ -103,11 +103,11 @@ TEST_CASE("an add whose write reports an error is acknowledged if the record sho
 }
 
 TEST_CASE("an add is acknowledged once it is stored") {
-  bool is_refusing = false;
+  bool is_unavailable = false;
   std::int64_t stored = 0;
   TestNode t(install<GCounter>());
   t.use("seq-kv", [&, service = seq_kv_model(Random(1))](const Message& request) mutable {
-    if (is_refusing) return std::optional(error_body(ErrorCode::temporarily_unavailable));
+    if (is_unavailable) return std::optional(error_body(ErrorCode::temporarily_unavailable));
     if (request.type() == "cas") stored = request.body.at("to").at(0);
     return service(request);
   });
@@ -115,19 +115,19 @@ TEST_CASE("an add is acknowledged once it is stored") {
   CHECK(t.request(add(3)) == add_ok);
   CHECK(t.request(add(0)) == add_ok);
   CHECK(t.request({{"type", "read"}}).at("value") == 3);
-  is_refusing = true;
+  is_unavailable = true;
   const auto id = t.ask(add(4));
   t.advance(GCounter::max_cache_age / 2);
   CHECK(t.reply_to(id).is_null());
   CHECK(t.request({{"type", "read"}}).at("value") == 3);
-  is_refusing = false;
+  is_unavailable = false;
   t.advance(1s);
   CHECK(t.reply_to(id) == add_ok);
   CHECK(t.request({{"type", "read"}}) == Json({{"type", "read_ok"}, {"value", 7}}));
   CHECK(stored == 7);
 }
 
-TEST_CASE("a late write from before a restart is not mistaken for the node's own") {
+TEST_CASE("a late write from an earlier incarnation is not mistaken for the node's own write") {
   const TestNode::Service store = lin_kv_model();  // linearizable, so also sequentially consistent
   TestNode before(install<GCounter>(), 1), after(install<GCounter>(), 2);
   before.init("n0", {"n0"});
@@ -144,7 +144,7 @@ TEST_CASE("a late write from before a restart is not mistaken for the node's own
   CHECK(after.request({{"type", "read"}}).at("value") == 2);
 }
 
-TEST_CASE("an add that makes no sense is refused and not counted") {
+TEST_CASE("a malformed add is rejected and not counted") {
   TestNode t(install<GCounter>());
   t.use("seq-kv", seq_kv_model(Random(1)));
   t.init("n0", {"n0"});
@@ -154,7 +154,7 @@ TEST_CASE("an add that makes no sense is refused and not counted") {
   CHECK(t.request({{"type", "read"}}).at("value") == 0);
 }
 
-TEST_CASE("an add is refused if it exceeds 2^32, or would bring the node's total to 2^53") {
+TEST_CASE("an add is rejected if it exceeds 2^32, or would bring the node's total to 2^53") {
   const std::int64_t max_delta = std::int64_t{1} << 32, max_total = (std::int64_t{1} << 53) - 1;
   const TestNode::Service store = lin_kv_model();
   store({"n0", "seq-kv", {{"type", "write"}, {"key", "n0"}, {"value", {max_total - 1, 1}}}});
@@ -176,7 +176,7 @@ TEST_CASE("the cache serves the reads that arrive within a second of sending the
   t.advance(100ms);
   t.accept("write");
   t.advance(100ms);
-  t.show_totals({{"n0", 1}, {"n1", 2}});
+  t.reply_with_totals({{"n0", 1}, {"n1", 2}});
   t.advance(800ms - 1ns);
   CHECK(t.reply_to(t.ask_read()).at("value") == 3);
   CHECK(t.is_quiet());
@@ -184,18 +184,18 @@ TEST_CASE("the cache serves the reads that arrive within a second of sending the
   CHECK(t.reply_to(t.ask_read()).is_null());
 }
 
-TEST_CASE("a slow refresh serves the reads of its first second, and later ones get another") {
+TEST_CASE("a slow refresh serves the reads of its first second, and later reads refresh again") {
   Scripted t;
   const std::int64_t first = t.ask_read(), second = t.ask_read();
   t.accept("write");
   t.advance(1s);
   const auto late = t.ask_read();
-  t.show_totals({{"n0", 1}, {"n1", 2}});
+  t.reply_with_totals({{"n0", 1}, {"n1", 2}});
   CHECK(t.reply_to(first).at("value") == 3);
   CHECK(t.reply_to(second).at("value") == 3);
   CHECK(t.reply_to(late).is_null());
   t.accept("write");
-  t.show_totals({{"n0", 1}, {"n1", 5}});
+  t.reply_with_totals({{"n0", 1}, {"n1", 5}});
   CHECK(t.reply_to(late).at("value") == 6);
 }
 
@@ -206,7 +206,7 @@ TEST_CASE("a read that has expired does not start a refresh") {
   t.ask_read();
   t.advance(default_reply_deadline);
   t.accept("write");
-  t.show_totals({{"n0", 0}, {"n1", 0}});
+  t.reply_with_totals({{"n0", 0}, {"n1", 0}});
   CHECK(t.is_quiet());
 }
 
@@ -218,7 +218,7 @@ TEST_CASE("an add that was sent in the last 250 ms replaces the dummy write") {
   t.advance(150ms - 1ns);
   SECTION("just in time") {
     const auto id = t.ask_read();
-    t.show_totals({{"n1", 2}});
+    t.reply_with_totals({{"n1", 2}});
     CHECK(t.reply_to(id).at("value") == 3);
   }
   SECTION("too late") {
@@ -234,14 +234,14 @@ TEST_CASE("the cache's age counts from the add that replaced the dummy write") {
   t.advance(10ms);
   t.accept("cas");
   t.ask_read();
-  t.show_totals({{"n1", 2}});
+  t.reply_with_totals({{"n1", 2}});
   t.advance(990ms - 1ns);
   CHECK(t.reply_to(t.ask_read()).at("value") == 3);
   t.advance(1ns);
   CHECK(t.reply_to(t.ask_read()).is_null());
 }
 
-TEST_CASE("each dummy write changes the node's own key") {
+TEST_CASE("each dummy write stores a new value under the node's own key") {
   Scripted t({"n0"});
   std::set<Json> values;
   for (int i = 0; i < 2; ++i) {
@@ -250,12 +250,12 @@ TEST_CASE("each dummy write changes the node's own key") {
     CHECK(write.body.at("key") == "sync/n0");
     CHECK(values.insert(write.body.at("value")).second);
     t.reply(write, {{"type", "write_ok"}});
-    t.show_totals({{"n0", 0}});
+    t.reply_with_totals({{"n0", 0}});
     t.advance(60s);
   }
 }
 
-TEST_CASE("a lower total never replaces a higher one in the cache") {
+TEST_CASE("a lower total never replaces a higher total in the cache") {
   Scripted t({"n0"});
   const auto id = t.ask_read();
   t.accept("write");
@@ -266,7 +266,7 @@ TEST_CASE("a lower total never replaces a higher one in the cache") {
   CHECK(t.reply_to(id).at("value") == 5);
 }
 
-TEST_CASE("a dummy write or a read that fails is repeated after 500 ms, and the client waits") {
+TEST_CASE("a failed dummy write or read is retried after 500 ms, while the client waits") {
   Scripted t({"n0"});
   const auto id = t.ask_read();
   for (const std::string type : {"write", "read"}) {
@@ -281,7 +281,7 @@ TEST_CASE("a dummy write or a read that fails is repeated after 500 ms, and the 
   CHECK(t.reply_to(id).at("value") == 7);
 }
 
-TEST_CASE("a request to seq-kv without a reply is repeated after 500 ms, and then every second") {
+TEST_CASE("an unanswered request to seq-kv is retried after 500 ms, and then every second") {
   Scripted t({"n0"});
   const std::string type = GENERATE("cas", "write", "read");
   t.ask(type == "cas" ? add(1) : Json({{"type", "read"}}));
@@ -332,14 +332,14 @@ TEST_CASE("every add counts exactly once, whatever happens to messages") {
   }
 }
 
-TEST_CASE("acknowledged adds survive the death of all nodes, and none counts twice") {
+TEST_CASE("acknowledged adds survive a crash of all nodes, and no add counts twice") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     INFO("seed " << seed);
     TestCluster c(3, install<GCounter>(), seed);
     c.make_flaky(20ms, 0);
     std::int64_t asked = 0;
     std::map<std::int64_t, int> adds;
-    for (int life = 0; life < 4; ++life) {
+    for (int incarnation = 0; incarnation < 4; ++incarnation) {
       for (int i = 1; i <= 30; ++i) {
         adds[c.ask(c.ids()[static_cast<std::size_t>(i) % 3], add(i))] = i;
         asked += i;
@@ -370,7 +370,7 @@ TEST_CASE("the last adds of a dead node are counted") {
   }
 }
 
-TEST_CASE("while seq-kv is unreachable, a read waits, however long that takes") {
+TEST_CASE("a read waits for as long as seq-kv is unreachable") {
   TestCluster c(2, install<GCounter>());
   REQUIRE(read_counter(c, "n0") == 0);
   c.cut("n0", "seq-kv");
@@ -437,7 +437,7 @@ TEST_CASE("a refresh that began before an outage does not serve the reads after 
   CHECK(read_counter(c, "n0") == 100);
 }
 
-TEST_CASE("a refresh takes two round trips, and two messages per node and for the dummy write") {
+TEST_CASE("a refresh takes two round trips, and two messages per node plus the dummy write") {
   TestCluster c(5, install<GCounter>());
   c.set_latency(10ms);
   read_counter(c, "n0");

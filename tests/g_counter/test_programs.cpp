@@ -3,21 +3,21 @@
 
 using namespace glomers;
 
-TEST_CASE("the program starts") {
+TEST_CASE("the binary prints its help and answers init") {
   check_startup("g_counter");
 }
 
-TEST_CASE("the simple counter refuses malformed requests") {
+TEST_CASE("the simple counter rejects malformed requests") {
   for (const char* body : {R"({"type": "add", "delta": -1})", R"({"type": "add", "delta": 0.5})"})
     check_malformed("g_counter/simple_g_counter", body);
 }
 
-TEST_CASE("the simple counter refuses internal messages from a client") {
+TEST_CASE("the simple counter rejects internal messages from a client") {
   SimpleNode node("g_counter");
   CHECK(error_code(node.deliver("c1", {{"type", "gossip"}})) == ErrorCode::not_supported);
 }
 
-TEST_CASE("the simple counter finds its sum in seq-kv, at its first read and on a timer") {
+TEST_CASE("the simple counter fetches its sum from seq-kv at its first read, and on a timer") {
   SimpleNode node("g_counter");
   const Json fetch = node.deliver("c1", {{"type", "read"}});
   CHECK(node.answer(fetch, {{"type", "read_ok"}, {"value", 5}}).at("value") == 5);

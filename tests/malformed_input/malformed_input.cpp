@@ -1,11 +1,11 @@
-// Feeds a node any lines, from clients and from other nodes. Whatever they say, no invariant
-// breaks, and a message that is refused changes nothing.
+// Feeds a node arbitrary lines from clients and from other nodes. Whatever the lines contain, no
+// invariant may break, and a rejected message must change nothing.
 //
-// The first line of an input is the name of a solution. Each other line is a message as the node
-// reads it, or a number of milliseconds that pass. OWN stands for the id of the node's own log.
+// The first line of an input is the name of a solution. Every other line is either a message, or a
+// number of milliseconds by which the clock advances. OWN stands for the node's incarnation id.
 //
-// inputs/SOLUTION is the only list of the messages that a solution takes. libFuzzer starts from
-// these files, so add a line there for a new kind of message.
+// inputs/SOLUTION is the only list of the messages that a solution accepts. These files are
+// libFuzzer's seed corpus, so add a line there for each new kind of message.
 
 #include <algorithm>
 #include <fstream>
@@ -19,8 +19,8 @@ using namespace glomers;
 
 namespace {
 
-struct Subject {
-  explicit Subject(const Install& install) : node(install) {
+struct NodeUnderTest {
+  explicit NodeUnderTest(const Install& install) : node(install) {
     node.use("lin-kv", lin_kv_model());
     node.use("seq-kv", seq_kv_model(Random(1)));
   }
@@ -41,8 +41,9 @@ std::string text_of(const std::vector<Message>& messages) {
   return text;
 }
 
-/// Two nodes that get the same messages, except that the second one gets an empty message in place
-/// of each that the first one refuses. Their output must not differ.
+/// Detects a rejected message that has had an effect. Two nodes get the same messages, except that
+/// whenever the first node rejects a message, the second node gets an empty message instead. Their
+/// output must be identical.
 class Twins {
  public:
   explicit Twins(const Install& install) : first_(install), second_(install) {}
@@ -54,11 +55,11 @@ class Twins {
     const auto is_rejection = [&](const Message& reply) {
       return reply.in_reply_to() == last_msg_id_ && reply.type() == "error";
     };
-    const auto refusal = std::find_if(output.begin(), output.end(), is_rejection);
-    if (refusal != output.end()) {
-      const RpcError error = RpcError::from_body(refusal->body);
-      ensure(error.definite(), "a node foresees every mistake", error.what());
-      output.erase(refusal);
+    const auto rejection = std::find_if(output.begin(), output.end(), is_rejection);
+    if (rejection != output.end()) {
+      const RpcError error = RpcError::from_body(rejection->body);
+      ensure(error.definite(), "a node rejects bad input with a definite error", error.what());
+      output.erase(rejection);
       body = {{"type", body["type"]}};
     }
     second_.node.deliver(src, body);
@@ -71,20 +72,20 @@ class Twins {
     compare(first_.take_output(), second_.take_output());
   }
 
-  const std::string& own_log() const { return own_log_; }
+  const std::string& incarnation() const { return incarnation_; }
 
  private:
   void compare(const std::vector<Message>& output, const std::vector<Message>& expected) {
-    ensure(text_of(output) == text_of(expected), "a message that is refused changes nothing", "\n",
+    ensure(text_of(output) == text_of(expected), "a rejected message changes nothing", "\n",
            text_of(output), "instead of\n", text_of(expected));
     for (const Message& message : output)
-      if (message.type() == "replicate") own_log_ = message.body.at("from").dump();
+      if (message.type() == "replicate") incarnation_ = message.body.at("from").dump();
   }
 
-  Subject first_;
-  Subject second_;
+  NodeUnderTest first_;
+  NodeUnderTest second_;
   std::int64_t last_msg_id_ = 0;
-  std::string own_log_ = "0";  ///< until the node has sent it
+  std::string incarnation_ = "0";  ///< a placeholder until the node reveals its id
 };
 
 /// Repeats the requests of c1 in the solution's stored input. The replies show the node's state,
@@ -102,7 +103,7 @@ void run(std::istream& input, const std::string& solution) {
   Twins twins(solutions.at(solution));
   for (std::string line; std::getline(input, line);) {
     for (std::size_t at; (at = line.find("OWN")) != std::string::npos;)
-      line.replace(at, 3, twins.own_log());
+      line.replace(at, 3, twins.incarnation());
     const Json json = Json::parse(line, nullptr, false);
     if (json.is_number()) {
       twins.advance(from_ms(std::clamp(json.get<double>(), 0.0, 10'000.0)));

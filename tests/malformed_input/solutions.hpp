@@ -14,13 +14,13 @@
 
 namespace glomers {
 
-// Their handlers capture `this`.
+// The handlers of these classes capture `this`, so the classes must not be movable.
 template <class... Types>
-constexpr bool can_move_any = (std::is_move_constructible_v<Types> || ...);
-static_assert(!can_move_any<UniqueIds, Broadcast, DurableBroadcast, GCounter, KafkaLog,
-                            CausalTransactions, SerializableTransactions, TestNode, TestCluster>);
+constexpr bool is_any_movable = (std::is_move_constructible_v<Types> || ...);
+static_assert(!is_any_movable<UniqueIds, Broadcast, DurableBroadcast, GCounter, KafkaLog,
+                              CausalTransactions, SerializableTransactions, TestNode, TestCluster>);
 
-/// The nodes by the names of their programs, with which an input chooses one.
+/// The solutions, by the names of their binaries. An input's first line selects a solution by name.
 inline const std::map<std::string, Install> solutions = {
     {"unique_ids", install<UniqueIds>()},
     {"broadcast", install<Broadcast>()},

@@ -1,5 +1,5 @@
-// Promises about time that no figure of eddy expresses. They are stronger than the workloads, so
-// eddy must not demand them of other nodes.
+// Tests timing guarantees that none of eddy's metrics expresses. They are stronger than the
+// workloads require, so eddy must not demand them of other nodes.
 
 #include "tests/eddy/tests/bench.hpp"
 #include "tests/testing/catch.hpp"
@@ -8,13 +8,13 @@ using namespace eddy;
 
 namespace {
 
-const std::map<std::string, std::string> durable_programs = {
+const std::map<std::string, std::string> durable_binaries = {
     {"broadcast", "tests/examples/durable_broadcast"},
     {"g-counter", "g_counter/g_counter"},
     {"kafka", "kafka_log/kafka_log"},
     {"txn-rw-register", "txn_rw_register/serializable_txn_rw_register"}};
 
-const std::map<std::string, std::string> available_programs = {
+const std::map<std::string, std::string> available_binaries = {
     {"broadcast", "broadcast/broadcast"}, {"txn-rw-register", "txn_rw_register/txn_rw_register"}};
 
 std::string test_of(const std::string& workload, const std::string& options) {
@@ -22,7 +22,7 @@ std::string test_of(const std::string& workload, const std::string& options) {
               ' ', options);
 }
 
-/// The length of the shortest path over links that work in both directions, if there is one.
+/// Returns the length of the shortest path of two-way links, or nothing if there is no such path.
 std::optional<int> hops(const std::string& from, const std::string& to, const Run& run,
                         const Links& cut) {
   std::map<std::string, int> reached = {{from, 0}};
@@ -37,8 +37,9 @@ std::optional<int> hops(const std::string& from, const std::string& to, const Ru
   return reached.contains(to) ? std::optional(reached.at(to)) : std::nullopt;
 }
 
-/// Whether the network has had time to deliver the write: 2 s, or in a partition 5 s and 4 s for
-/// each node that must relay it, plus 20 mean latencies, during which no link has changed.
+/// Whether the network has had time to deliver the write. That takes 2 s, or in a partition 5 s
+/// plus 4 s for each node that must relay the write. We add 20 mean latencies, and restart the
+/// clock whenever a link changes.
 bool must_see(const Op& read, const Op& write, const Run& run) {
   Time since = write.completed_at;
   Links cut;
@@ -49,31 +50,32 @@ bool must_see(const Op& read, const Op& write, const Run& run) {
   }
   const std::optional<int> distance = hops(write.node, read.node, run, cut);
   if (!distance) return false;
-  const Time limit = cut.empty() ? 2s : 5s + (*distance - 1) * 4s;
-  return since + limit + glomers::from_ms(20 * run.options.latency_ms) <= read.invoked_at;
+  const Time time_bound = cut.empty() ? 2s : 5s + (*distance - 1) * 4s;
+  return since + time_bound + glomers::from_ms(20 * run.options.latency_ms) <= read.invoked_at;
 }
 
-/// Whether the read lacks the broadcast value, or returns null for a key of the transaction.
+/// Whether the read is missing the broadcast value, or returns null for a key that the transaction
+/// wrote.
 bool misses(const Op& read, const Op& write) {
   const auto returns = [&](const Json& item) {
     return std::find(read.result.begin(), read.result.end(), item) != read.result.end();
   };
   if (write.f == "broadcast") return read.f == "read" && !returns(write.argument);
-  return std::any_of(write.argument.begin(), write.argument.end(), [&](const Json& step) {
-    return step[0] == "w" && returns({"r", step[1], nullptr});
+  return std::any_of(write.argument.begin(), write.argument.end(), [&](const Json& micro_op) {
+    return micro_op[0] == "w" && returns({"r", micro_op[1], nullptr});
   });
 }
 
 }  // namespace
 
 TEST_CASE_METHOD(Bench, "during partitions, writes become visible in time where links remain") {
-  const auto [workload, program] = GENERATE(from_range(available_programs));
+  const auto [workload, binary] = GENERATE(from_range(available_binaries));
   const int node_count = GENERATE(3, 5, 7);
   const int seed = GENERATE(range(1, 31));
   const Run test =
-      run(program, test_of(workload, text("--strict --nemesis partition --rate 20 --time-limit 20 "
-                                          "--latency 50 --node-count ",
-                                          node_count, " --seed ", seed)));
+      run(binary, test_of(workload, text("--strict --nemesis partition --rate 20 --time-limit 20 "
+                                         "--latency 50 --node-count ",
+                                         node_count, " --seed ", seed)));
   INFO(to_command_line(test.options));
   REQUIRE(outcome(test) == "valid");
   for (const Op& write : test.history)
@@ -85,22 +87,22 @@ TEST_CASE_METHOD(Bench, "during partitions, writes become visible in time where 
 
 // With three nodes, some partitions cut links in only one direction.
 TEST_CASE_METHOD(Bench, "operations succeed again soon after any fault") {
-  constexpr Time limit = 3200ms;
-  const auto [workload, program] = GENERATE(from_range(durable_programs));
+  constexpr Time time_bound = 3200ms;
+  const auto [workload, binary] = GENERATE(from_range(durable_binaries));
   const std::string fault = GENERATE("service-errors", "loss", "partition", "pause", "kill");
-  const Run test = run(program, test_of(workload,
-                                        "--node-count 3 --concurrency 60n --rate 30 --latency 50 "
-                                        "--time-limit 40 --nemesis-interval 8 --nemesis " +
-                                            fault));
+  const Run test = run(binary, test_of(workload,
+                                       "--node-count 3 --concurrency 60n --rate 30 --latency 50 "
+                                       "--time-limit 40 --nemesis-interval 8 --nemesis " +
+                                           fault));
   INFO(to_command_line(test.options));
   int undisturbed = 0;
   for (const Op& op : test.history) {
     const auto disturbs = [&](const Fault& f) {
-      return f.overlaps(op.invoked_at, op.invoked_at + limit);
+      return f.overlaps(op.invoked_at, op.invoked_at + time_bound);
     };
     if (op.f == "crash" || std::ranges::any_of(test.faults, disturbs)) continue;
     ++undisturbed;
-    if (!op.ok() || op.completed_at > op.invoked_at + limit) FAIL(op.name() << " is late");
+    if (!op.ok() || op.completed_at > op.invoked_at + time_bound) FAIL(op.name() << " is late");
   }
   CHECK(undisturbed > 20);
 }
@@ -126,14 +128,14 @@ TEST_CASE_METHOD(Bench, "a client of the counter sees its own adds, and never a 
 }
 
 TEST_CASE_METHOD(Bench, "nodes that are not durable converge after kills, but lose operations") {
-  const auto [workload, program] = GENERATE(from_range(available_programs));
+  const auto [workload, binary] = GENERATE(from_range(available_binaries));
   const std::string faults =
       test_of(workload,
               "--strict --node-count 3 --concurrency 20n --rate 30 --latency 10 "
               "--nemesis kill,loss,partition --nemesis-interval 2 --seed ");
   std::set<std::string> errors;
   for (int seed = 1; seed <= 60; ++seed) {
-    const Run test = run(program, text(faults, seed));
+    const Run test = run(binary, text(faults, seed));
     for (const Finding& error : test.verdict.errors) errors.insert(error.kind);
   }
   CHECK(errors == std::set<std::string>{workload == "broadcast" ? "lost" : "not-causal"});

@@ -51,10 +51,11 @@ TEST_CASE("each side of a partition finds a leader") {
   CHECK(c.log().find("taking over") != std::string::npos);
 }
 
-TEST_CASE("an element of the grow-only set can be read on its own node and on another") {
+TEST_CASE("an element added to the grow-only set can be read on both nodes") {
   Process n0({BUILD "/tests/examples/g_set"}), n1({BUILD "/tests/examples/g_set"});
   const auto node = [&](const std::string& id) -> Process& { return id == "n0" ? n0 : n1; };
-  // Returns the reply, and delivers the messages that the node has sent to its peer before it.
+  // Sends a request and returns the reply. Until the reply arrives, relays the node's other
+  // messages to its peer.
   const auto request = [&](const std::string& id, Json body) {
     body["msg_id"] = 1;
     node(id).write(to_line({"c1", id, body}) + '\n');
