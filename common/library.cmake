@@ -1,5 +1,5 @@
-# glomers_library(<name> <source>...): the library glomers::<name>. Another project builds it only
-# if it links it.
+# glomers_library(<name> <source>...): defines the library glomers::<name>. A project that includes
+# this project builds the library only if it links against it.
 function(glomers_library name)
   add_library(glomers_${name} STATIC ${ARGN})
   add_library(glomers::${name} ALIAS glomers_${name})

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests the set-up scripts on imitated systems, whose programs are one-line scripts."""
+"""Tests the set-up scripts on fake systems, in which each command is a one-line stub."""
 import os
 import shutil
 import subprocess
@@ -13,12 +13,12 @@ MAC = {**LINUX, "uname": "echo Darwin", "xcode-select": ""}
 DEBIAN = {**LINUX, "sudo": '"$@"'}
 
 
-def run(script, programs, *arguments, **variables):
-    """Returns the exit status and the output of a script that finds only these programs."""
+def run(script, stubs, *arguments, **variables):
+    """Runs a script with only these stubs on its PATH, and returns its exit status and output."""
     with tempfile.TemporaryDirectory() as path:
         for name in "awk", "bash", "dirname", "env":
             os.symlink(shutil.which(name), Path(path, name))
-        for name, text in programs.items():
+        for name, text in stubs.items():
             Path(path, name).write_text(f"#!/bin/sh\n{text}\n")
             Path(path, name).chmod(0o755)
         done = subprocess.run([SCRIPTS / script, *arguments], env={"PATH": path, **variables}, cwd=path,
@@ -41,7 +41,7 @@ class SetupTest(unittest.TestCase):
         output = run("setup.sh", {**DEBIAN, "apt-get": ""}, GLOMERS_PREFIXES="/nowhere")[1]
         self.assertIn("installing nlohmann-json3-dev catch2 libcli11-dev\n", output)
 
-    def test_goes_on_without_the_libraries_that_cmake_can_download(self):
+    def test_continues_without_the_libraries_that_cmake_can_download(self):
         for system in LINUX, MAC:
             status, output = run("setup.sh", system, GLOMERS_PREFIXES="/nowhere")
             self.assertEqual(status, 0)
@@ -77,13 +77,13 @@ class SetupTest(unittest.TestCase):
         self.assertEqual(status, 0)
         self.assertNotIn("E: ", output)
 
-    def test_prints_the_error_of_an_installation_that_fails(self):
+    def test_prints_the_error_if_an_installation_fails(self):
         system = {**DEBIAN, "apt-get": 'echo "E: disk full" >&2; exit 100'}
         status, output = run("setup.sh", system, "graphviz")
         self.assertEqual(status, 1)
         self.assertIn("E: disk full", output)
 
-    def test_uses_the_names_of_homebrew(self):
+    def test_translates_package_names_for_homebrew(self):
         self.assertIn("brew install gnuplot nlohmann-json catch2 cli11",
                       run("setup.sh", {**MAC, "brew": 'echo brew "$@"'}, "gnuplot-nox", GLOMERS_PREFIXES="/nowhere")[1])
 
@@ -93,10 +93,10 @@ class JobsTest(unittest.TestCase):
         system = {**MAC, "getconf": "echo 8", "sysctl": f"echo {memory_gib << 30}"}
         return int(run("jobs.sh", system, **variables)[1])
 
-    def test_fits_the_memory_and_the_cores(self):
+    def test_limits_the_jobs_by_memory_and_by_cores(self):
         self.assertEqual([self.jobs(memory_gib) for memory_gib in (1, 8, 64)], [1, 2, 8])
 
-    def test_honours_the_variable(self):
+    def test_honours_cmake_build_parallel_level(self):
         self.assertEqual(self.jobs(1, CMAKE_BUILD_PARALLEL_LEVEL="12"), 12)
 
 
