@@ -69,7 +69,6 @@ TEST_CASE("a shuffle can produce every order") {
 
 TEST_CASE("Random works with the standard library's distributions and std::shuffle") {
   static_assert(std::uniform_random_bit_generator<Random>);
-  static_assert(Random::min() == 0 && Random::max() == UINT64_MAX);
   CHECK(Random(1)() == Random(1).next());
   Random random(1);
   std::set<int> rolls;

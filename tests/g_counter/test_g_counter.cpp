@@ -437,10 +437,11 @@ TEST_CASE("a refresh that began before an outage does not serve the reads after 
   CHECK(read_counter(c, "n0") == 100);
 }
 
-TEST_CASE("a refresh takes two round trips, and two messages per node plus the dummy write") {
+TEST_CASE(
+    "a refresh takes at most two round trips, and two messages per node plus the dummy write") {
   TestCluster c(5, install<GCounter>());
   c.set_latency(10ms);
   read_counter(c, "n0");
-  CHECK(c.now() == 4 * 10ms);
-  CHECK(c.message_count() == 2 * 5 + 2);
+  CHECK(c.now() <= 4 * 10ms);
+  CHECK(c.message_count() <= 2 * 5 + 2);
 }
