@@ -54,9 +54,11 @@ void LogStore::send_requests() {
 /// While replies are arriving, the missing replies may merely be queued. So only silence triggers a
 /// retry, and the retries back off as the silence grows.
 void LogStore::restart_retry_timer() {
+  // Only a pause of this node can make the timer this late.
+  if (node_.now() - min_retry_delay / 4 > round_->retry_at) round_->outcome.was_paused = true;
   node_.cancel(round_->retry);
-  const Time delay = std::clamp(silence(), min_retry_delay, max_retry_delay);
-  round_->retry = node_.after_detached(delay, [this] { send_requests(); });
+  round_->retry_at = node_.now() + std::clamp(silence(), min_retry_delay, max_retry_delay);
+  round_->retry = node_.after_detached(round_->retry_at - node_.now(), [this] { send_requests(); });
 }
 
 void LogStore::try_append() {

@@ -36,7 +36,8 @@ class LogStore {
     /// The round found an empty slot and applied all earlier slots, so the state has every command
     /// that was acknowledged before the round.
     bool has_reached_tail = false;
-    Time round_trip{0};  ///< of the request that was answered last
+    Time round_trip{0};       ///< of the request that was answered last
+    bool was_paused = false;  ///< if so, `round_trip` says nothing about the network
   };
 
   LogStore(Node& node, StateMachine& state) : node_(node), state_(state) {}
@@ -64,6 +65,7 @@ class LogStore {
     bool needs_append = false;
     bool needs_snapshot = false;
     TimerId retry = {};
+    Time retry_at = never;
     Time heard_at{0};  ///< from lin-kv; at first, when the round began
 
     // What the round has learnt.
