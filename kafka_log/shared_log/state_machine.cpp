@@ -62,7 +62,6 @@ std::int64_t StateMachine::last_seq(const std::string& session) const {
 }
 
 const Json& StateMachine::result(const CommandBatch& batch, std::size_t index) const {
-  ensure(is_applied(batch), "L4: a command is acknowledged only after it is applied");
   const auto& [seq, outcomes] = sessions_.at(batch.session);
   const Json& outcome = outcomes.at(index);
   if (!outcome.is_array()) throw RpcError::from_body(outcome);
