@@ -3,7 +3,7 @@
 namespace eddy {
 namespace {
 
-using Messages = std::vector<const Transmission*>;
+using Messages = std::vector<const MessageRecord*>;
 
 constexpr std::size_t max_lines = 25;
 constexpr std::size_t max_ops = 7;
@@ -26,7 +26,7 @@ bool is_node(const std::string& id) {
 }
 
 /// As trace.hpp defines it.
-bool matters(const Transmission& sent, const std::vector<const Op*>& ops) {
+bool matters(const MessageRecord& sent, const std::vector<const Op*>& ops) {
   bool follows_an_op = false;
   bool precedes_an_op = false;
   for (const Op* op : ops) {
@@ -48,7 +48,7 @@ bool is_during(Time time, const std::vector<const Op*>& ops) {
 }
 
 /// Whether the message goes between the operations' nodes during that time, in either direction.
-bool is_between(const Transmission& sent, const std::vector<const Op*>& ops) {
+bool is_between(const MessageRecord& sent, const std::vector<const Op*>& ops) {
   return is_during(sent.sent_at, ops) && std::ranges::count(ops, sent.src, &Op::node) > 0 &&
          std::ranges::count(ops, sent.dest, &Op::node) > 0;
 }
@@ -56,14 +56,14 @@ bool is_between(const Transmission& sent, const std::vector<const Op*>& ops) {
 /// The messages that matter, and those that go the other way.
 Messages candidates_of(const std::vector<const Op*>& ops, const Run& run) {
   Messages messages;
-  for (const Transmission& sent : run.transmissions)
+  for (const MessageRecord& sent : run.messages)
     if (matters(sent, ops) || is_between(sent, ops)) messages.push_back(&sent);
   return messages;
 }
 
 /// Those that arrived after a later message on the same link.
-std::set<const Transmission*> overtaken_among(const Messages& messages) {
-  std::set<const Transmission*> overtaken;
+std::set<const MessageRecord*> overtaken_among(const Messages& messages) {
+  std::set<const MessageRecord*> overtaken;
   std::map<std::pair<std::string, std::string>, Time> first_arrivals;  // of the later ones, by link
   for (auto sent = messages.rbegin(); sent != messages.rend(); ++sent) {
     Time& first = first_arrivals.try_emplace({(*sent)->src, (*sent)->dest}, never).first->second;
@@ -74,64 +74,69 @@ std::set<const Transmission*> overtaken_among(const Messages& messages) {
 }
 
 /// Empty if the message was not lost.
-std::string cause_of_loss(const Transmission& sent) {
-  if (sent.fate == Transmission::Fate::partitioned) return "in a partition";
-  if (sent.fate == Transmission::Fate::dropped) return "by the network";
-  if (sent.fate == Transmission::Fate::receiver_dead) return "while " + sent.dest + " was dead";
+std::string cause_of_loss(const MessageRecord& sent) {
+  if (sent.status == DeliveryStatus::partitioned) return "in a partition";
+  if (sent.status == DeliveryStatus::dropped) return "by the network";
+  if (sent.status == DeliveryStatus::receiver_dead) return "while " + sent.dest + " was dead";
   return "";
 }
 
 /// Something that has happened to some of the messages that matter, all of one type.
-struct Mishap {
+struct MessageFault {
   std::string predicate;  ///< as in "was lost"
   Messages messages;
 };
 
-/// Returns a Mishap::predicate, or "" if nothing has happened to the message.
-std::string mishap_of(const Transmission& sent, bool was_overtaken,
-                      const std::vector<const Op*>& ops) {
+/// Returns a MessageFault::predicate, or "" if nothing has happened to the message.
+std::string message_fault_of(const MessageRecord& sent, bool was_overtaken,
+                             const std::vector<const Op*>& ops) {
   if (sent.is_lost()) return "was lost " + cause_of_loss(sent);
-  if (sent.basis == Transmission::Basis::old_state) return "came from an old state";
-  if (sent.basis == Transmission::Basis::injected_error) return "was an injected error";
+  if (sent.reply_source == ReplySource::stale_state) return "came from an old state";
+  if (sent.reply_source == ReplySource::injected_error) return "was an injected error";
   if (was_overtaken) return "was overtaken by a later message";
   for (const Op* op : ops)
     if (op->node == sent.dest && sent.sent_at <= op->completed_at &&
         op->completed_at < sent.arrived_at)
       return "was still under way when " + op->name() + " ended";
-  if (sent.fate == Transmission::Fate::duplicated) return "arrived twice";
+  if (sent.status == DeliveryStatus::duplicated) return "arrived twice";
   return "";
 }
 
-/// Returns the first two kinds of mishap.
-std::vector<Mishap> mishaps_among(const Messages& messages, const std::vector<const Op*>& ops) {
-  const std::set<const Transmission*> overtaken = overtaken_among(messages);
-  std::vector<Mishap> mishaps;
-  for (const Transmission* sent : messages) {
-    const std::string predicate = mishap_of(*sent, overtaken.contains(sent), ops);
-    const auto known = std::ranges::find_if(mishaps, [&](const Mishap& mishap) {
-      return mishap.predicate == predicate && mishap.messages.front()->type == sent->type;
+/// Returns the first two kinds of fault.
+std::vector<MessageFault> message_faults_among(const Messages& messages,
+                                               const std::vector<const Op*>& ops) {
+  const std::set<const MessageRecord*> overtaken = overtaken_among(messages);
+  std::vector<MessageFault> message_faults;
+  for (const MessageRecord* sent : messages) {
+    const std::string predicate = message_fault_of(*sent, overtaken.contains(sent), ops);
+    const auto known = std::ranges::find_if(message_faults, [&](const MessageFault& message_fault) {
+      return message_fault.predicate == predicate &&
+             message_fault.messages.front()->type == sent->type;
     });
-    if (known != mishaps.end())
+    if (known != message_faults.end())
       known->messages.push_back(sent);
-    else if (!predicate.empty() && mishaps.size() < 2)
-      mishaps.push_back({predicate, {sent}});
+    else if (!predicate.empty() && message_faults.size() < 2)
+      message_faults.push_back({predicate, {sent}});
   }
-  return mishaps;
+  return message_faults;
 }
 
-/// The mishaps of the messages that matter, or if they had none, of the other candidates.
-std::vector<Mishap> mishaps_of(const Messages& candidates, const std::vector<const Op*>& ops) {
+/// The faults of the messages that matter, or if they had none, of the other candidates.
+std::vector<MessageFault> message_faults_of(const Messages& candidates,
+                                            const std::vector<const Op*>& ops) {
   Messages messages = candidates;
-  std::erase_if(messages, [&](const Transmission* sent) { return !matters(*sent, ops); });
-  std::vector<Mishap> mishaps = mishaps_among(messages, ops);
-  return mishaps.empty() ? mishaps_among(candidates, ops) : mishaps;
+  std::erase_if(messages, [&](const MessageRecord* sent) { return !matters(*sent, ops); });
+  std::vector<MessageFault> message_faults = message_faults_among(messages, ops);
+  return message_faults.empty() ? message_faults_among(candidates, ops) : message_faults;
 }
 
-std::string describe(const Mishap& mishap) {
-  const Transmission& first = *mishap.messages.front();
+std::string describe(const MessageFault& message_fault) {
+  const MessageRecord& first = *message_fault.messages.front();
   const std::string noun = is_node(first.src) ? "'" + first.type + "'" : "reply";
-  std::string clause = text(first.src, "'s ", noun, " to ", first.dest, ' ', mishap.predicate);
-  if (mishap.messages.size() > 1) clause += text(" (like ", mishap.messages.size() - 1, " more)");
+  std::string clause =
+      text(first.src, "'s ", noun, " to ", first.dest, ' ', message_fault.predicate);
+  if (message_fault.messages.size() > 1)
+    clause += text(" (like ", message_fault.messages.size() - 1, " more)");
   return clause;
 }
 
@@ -158,7 +163,7 @@ void add_faults(Trace& trace, const Run& run) {
     const auto meets_op = [&](const Op* op) {
       return fault.overlaps(op->invoked_at, op->completed_at);
     };
-    const auto meets_message = [&](const Transmission* sent) {
+    const auto meets_message = [&](const MessageRecord* sent) {
       return fault.overlaps(sent->sent_at, sent->sent_at);
     };
     if (std::ranges::count(trace.faults, &fault) > 0) continue;
@@ -168,11 +173,11 @@ void add_faults(Trace& trace, const Run& run) {
   }
 }
 
-Trace::Line line_of(const Transmission& sent, std::size_t max_value_size) {
+Trace::Line line_of(const MessageRecord& sent, std::size_t max_value_size) {
   Trace::Line line = {sent.sent_at, "", &sent};
-  line.text = text("    ", sent.src, " -> ", sent.dest, ' ', brief(sent.body, max_value_size));
-  if (sent.basis == Transmission::Basis::old_state) line.text += ", FROM AN OLD STATE";
-  if (sent.fate == Transmission::Fate::duplicated) line.text += ", DUPLICATED";
+  line.text = text("    ", sent.src, " -> ", sent.dest, ' ', abbreviate(sent.body, max_value_size));
+  if (sent.reply_source == ReplySource::stale_state) line.text += ", FROM AN OLD STATE";
+  if (sent.status == DeliveryStatus::duplicated) line.text += ", DUPLICATED";
   if (sent.is_lost())
     line.text += ", LOST " + cause_of_loss(sent);
   else
@@ -189,7 +194,7 @@ std::string format_time(Time time) {
 
 std::vector<Trace::Line> Trace::lines(std::size_t max_value_size) const {
   const auto value = [&](const Json& json) {
-    return json.is_null() ? "" : ' ' + brief(eddy::to_text(json), max_value_size);
+    return json.is_null() ? "" : ' ' + abbreviate(eddy::to_text(json), max_value_size);
   };
   std::vector<Line> lines;
   for (const Fault* fault : faults) {
@@ -199,7 +204,7 @@ std::vector<Trace::Line> Trace::lines(std::size_t max_value_size) const {
   }
   for (const Op* op : ops)
     lines.push_back({op->invoked_at, op->name_and_node() + ": " + op->f + value(op->argument), op});
-  for (const Transmission* sent : messages) lines.push_back(line_of(*sent, max_value_size));
+  for (const MessageRecord* sent : messages) lines.push_back(line_of(*sent, max_value_size));
   for (const Op* op : ops) {
     if (op->completed_at == never) continue;
     std::string end = "ok" + value(op->result);
@@ -225,10 +230,10 @@ Trace trace_of(const Finding& finding, const Run& run) {
   const Messages candidates = candidates_of(trace.ops, run);
 
   // Those that the sentence names come first, and then the earliest.
-  for (const Mishap& mishap : mishaps_of(candidates, trace.ops))
-    trace.messages.push_back(mishap.messages.front());
+  for (const MessageFault& message_fault : message_faults_of(candidates, trace.ops))
+    trace.messages.push_back(message_fault.messages.front());
   const std::size_t max_messages = max_lines - 2 * trace.ops.size() - max_faults - 1;
-  for (const Transmission* sent : candidates)
+  for (const MessageRecord* sent : candidates)
     if (trace.messages.size() < max_messages && std::ranges::count(trace.messages, sent) == 0)
       trace.messages.push_back(sent);
   std::ranges::sort(trace.messages);
@@ -239,11 +244,12 @@ Trace trace_of(const Finding& finding, const Run& run) {
   return trace;
 }
 
-std::string sentence_of(const Finding& finding, const Run& run) {
+std::string summary_of(const Finding& finding, const Run& run) {
   const std::vector<const Op*> ops = ops_of(finding, run);
   const Messages messages = candidates_of(ops, run);
   Strings clauses;
-  for (const Mishap& mishap : mishaps_of(messages, ops)) clauses.push_back(describe(mishap));
+  for (const MessageFault& message_fault : message_faults_of(messages, ops))
+    clauses.push_back(describe(message_fault));
   if (messages.empty() && !are_on_one_node(ops))
     clauses.push_back("their nodes sent each other nothing in between");
   else if (!messages.empty() && clauses.empty())
@@ -261,7 +267,7 @@ Trace sample_of(const Run& run) {
   Trace trace;
   for (const Op& op : run.history)
     if (op.invoked_at >= begin && trace.ops.size() < op_count) trace.ops.push_back(&op);
-  for (const Transmission& sent : run.transmissions)
+  for (const MessageRecord& sent : run.messages)
     if (sent.sent_at >= begin && trace.messages.size() < message_count)
       trace.messages.push_back(&sent);
   add_faults(trace, run);
@@ -271,7 +277,7 @@ Trace sample_of(const Run& run) {
 Trace whole_trace(const Run& run) {
   Trace trace;
   for (const Op& op : run.history) trace.ops.push_back(&op);
-  for (const Transmission& sent : run.transmissions) trace.messages.push_back(&sent);
+  for (const MessageRecord& sent : run.messages) trace.messages.push_back(&sent);
   for (const Fault& fault : run.faults) trace.faults.push_back(&fault);
   return trace;
 }

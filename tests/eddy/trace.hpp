@@ -12,12 +12,12 @@ struct Trace {
   struct Line {
     Time time;
     std::string text;
-    std::variant<const Op*, const Transmission*, const Fault*> subject;
+    std::variant<const Op*, const MessageRecord*, const Fault*> subject;
     std::string arrival = {};  ///< continues the text of a message, where no arrow shows it
   };
 
   std::vector<const Op*> ops;
-  std::vector<const Transmission*> messages;
+  std::vector<const MessageRecord*> messages;
   std::vector<const Fault*> faults;
   std::size_t omitted_messages = 0;  ///< that would have made it too long
 
@@ -36,7 +36,7 @@ struct Trace {
 Trace trace_of(const Finding& finding, const Run& run);
 
 /// The finding's problem and what became of the messages that matter, in one sentence.
-std::string sentence_of(const Finding& finding, const Run& run);
+std::string summary_of(const Finding& finding, const Run& run);
 
 /// A few operations and messages from the middle of a run.
 Trace sample_of(const Run& run);

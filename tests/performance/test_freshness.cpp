@@ -1,7 +1,7 @@
 // Tests timing guarantees that none of eddy's metrics expresses. They are stronger than the
 // workloads require, so eddy must not demand them of other nodes.
 
-#include "tests/eddy/tests/bench.hpp"
+#include "tests/eddy/tests/fixture.hpp"
 #include "tests/testing/catch.hpp"
 
 using namespace eddy;
@@ -68,7 +68,7 @@ bool misses(const Op& read, const Op& write) {
 
 }  // namespace
 
-TEST_CASE_METHOD(Bench, "during partitions, writes become visible in time where links remain") {
+TEST_CASE_METHOD(Fixture, "during partitions, writes become visible in time where links remain") {
   const auto [workload, binary] = GENERATE(from_range(available_binaries));
   const int node_count = GENERATE(3, 5, 7);
   const int seed = GENERATE(range(1, 31));
@@ -86,7 +86,7 @@ TEST_CASE_METHOD(Bench, "during partitions, writes become visible in time where 
 }
 
 // With three nodes, some partitions cut links in only one direction.
-TEST_CASE_METHOD(Bench, "operations succeed again soon after any fault") {
+TEST_CASE_METHOD(Fixture, "operations succeed again soon after any fault") {
   constexpr Time time_bound = 3200ms;
   const auto [workload, binary] = GENERATE(from_range(durable_binaries));
   const std::string fault = GENERATE("service-errors", "loss", "partition", "pause", "kill");
@@ -107,7 +107,7 @@ TEST_CASE_METHOD(Bench, "operations succeed again soon after any fault") {
   CHECK(undisturbed > 20);
 }
 
-TEST_CASE_METHOD(Bench, "a client of the counter sees its own adds, and never a lower value") {
+TEST_CASE_METHOD(Fixture, "a client of the counter sees its own adds, and never a lower value") {
   const std::string fault =
       GENERATE("partition", "loss", "duplicate", "pause", "service-errors", "crash-stop", "kill");
   const int seed = GENERATE(range(1, 6));
@@ -127,7 +127,7 @@ TEST_CASE_METHOD(Bench, "a client of the counter sees its own adds, and never a 
   }
 }
 
-TEST_CASE_METHOD(Bench, "nodes that are not durable converge after kills, but lose operations") {
+TEST_CASE_METHOD(Fixture, "nodes that are not durable converge after kills, but lose operations") {
   const auto [workload, binary] = GENERATE(from_range(available_binaries));
   const std::string faults =
       test_of(workload,

@@ -2,7 +2,7 @@
 
 #include <sys/wait.h>
 
-#include "tests/eddy/tests/bench.hpp"
+#include "tests/eddy/tests/fixture.hpp"
 #include "tests/eddy/trace.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 #include "tests/testing/catch.hpp"
@@ -11,7 +11,7 @@ using namespace eddy;
 
 namespace {
 
-struct Reports : Bench {
+struct Reports : Fixture {
   /// Explains the test of a shell script, which must fail. `greet` answers init.
   std::string explain_script(const std::string& script) const {
     const std::string greet =
@@ -35,14 +35,14 @@ struct Story {
   Story() {
     run.history = {{.f = "write", .id = 0, .node = "n0", .invoked_at = 1s, .completed_at = 2s},
                    {.f = "read", .id = 1, .node = "n1", .invoked_at = 8s, .completed_at = 9s}};
-    run.transmissions = {{"n0", "n1", "old", "{}", 2, 0s},
-                         {"n0", "n2", "other", "{}", 2, 1s},
-                         {"n0", "n1", "first", "{}", 2, 3s, 4s, Transmission::Fate::delivered},
-                         {"n0", "n1", "second", "{}", 2, 4s, 5s, Transmission::Fate::delivered}};
+    run.messages = {{"n0", "n1", "old", "{}", 2, 0s},
+                    {"n0", "n2", "other", "{}", 2, 1s},
+                    {"n0", "n1", "first", "{}", 2, 3s, 4s, DeliveryStatus::delivered},
+                    {"n0", "n1", "second", "{}", 2, 4s, 5s, DeliveryStatus::delivered}};
   }
 
-  std::string sentence() const { return sentence_of(finding, run); }
-  Transmission& first() { return run.transmissions[2]; }
+  std::string sentence() const { return summary_of(finding, run); }
+  MessageRecord& first() { return run.messages[2]; }
 
   Run run;
   Finding finding = {"stale", "It is stale", {0, 1}};
@@ -56,8 +56,8 @@ TEST_CASE_METHOD(Story, "the sentence says what became of the messages that matt
     CHECK(trace_of(finding, run).messages.size() == 2);
   }
   SECTION("lost") {
-    run.transmissions[3].type = "first";
-    first().fate = run.transmissions[3].fate = Transmission::Fate::partitioned;
+    run.messages[3].type = "first";
+    first().status = run.messages[3].status = DeliveryStatus::partitioned;
     CHECK(sentence() == "It is stale; n0's 'first' to n1 was lost in a partition (like 1 more).");
   }
   SECTION("overtaken") {
@@ -65,14 +65,13 @@ TEST_CASE_METHOD(Story, "the sentence says what became of the messages that matt
     CHECK(sentence() == "It is stale; n0's 'first' to n1 was overtaken by a later message.");
   }
   SECTION("late") {
-    run.transmissions[3].arrived_at = 10s;
+    run.messages[3].arrived_at = 10s;
     CHECK(sentence() == "It is stale; n0's 'second' to n1 was still under way when #1 ended.");
   }
   SECTION("a message in the other direction comes second") {
-    run.transmissions.push_back(
-        {"n1", "n0", "ack", "{}", 2, 5s, never, Transmission::Fate::dropped});
+    run.messages.push_back({"n1", "n0", "ack", "{}", 2, 5s, never, DeliveryStatus::dropped});
     CHECK(sentence() == "It is stale; n1's 'ack' to n0 was lost by the network.");
-    first().fate = Transmission::Fate::dropped;
+    first().status = DeliveryStatus::dropped;
     CHECK(sentence() == "It is stale; n0's 'first' to n1 was lost by the network.");
     CHECK(trace_of(finding, run).messages.size() == 3);
   }
@@ -82,14 +81,14 @@ TEST_CASE_METHOD(Story, "the sentence says what became of the messages that matt
     CHECK(trace_of(finding, run).faults.size() == 1);
   }
   SECTION("never sent") {
-    run.transmissions.resize(2);
+    run.messages.resize(2);
     CHECK(sentence() == "It is stale; their nodes sent each other nothing in between.");
   }
 }
 
 TEST_CASE_METHOD(Story, "a long trace keeps the message that the sentence names") {
-  run.transmissions.resize(100, run.transmissions.back());
-  run.transmissions.back().fate = Transmission::Fate::dropped;
+  run.messages.resize(100, run.messages.back());
+  run.messages.back().status = DeliveryStatus::dropped;
   const std::string trace = trace_of(finding, run).to_text(100);
   CHECK(split(trace, "\n").size() <= 25);
   CHECK_THAT(trace, ContainsSubstring("LOST by the network") && ContainsSubstring("more messages"));
@@ -171,7 +170,7 @@ TEST_CASE_METHOD(Reports, "the exit status is the verdict, and each run has its 
   CHECK(std::distance(runs, {}) == 4);
 }
 
-TEST_CASE_METHOD(Reports, "the report has the verdict and both pictures, and no script") {
+TEST_CASE_METHOD(Reports, "the report has the verdict and both diagrams, and no script") {
   Run failed = run("broadcast/naive_broadcast", "--lockstep -w broadcast --nemesis partition");
   failed.verdict.errors.at(0).problem = "<script>";
   save(failed, "eddy");

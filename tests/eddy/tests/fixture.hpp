@@ -10,9 +10,9 @@
 namespace eddy {
 
 /// Runs whole tests, with real processes, in a directory of its own.
-struct Bench {
-  Bench() { std::filesystem::create_directories(directory); }
-  ~Bench() { std::filesystem::remove_all(directory); }
+struct Fixture {
+  Fixture() { std::filesystem::create_directories(directory); }
+  ~Fixture() { std::filesystem::remove_all(directory); }
 
   /// The program is in the build directory, unless its path is absolute.
   static Options options(const std::string& program, const std::string& line) {

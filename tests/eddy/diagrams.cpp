@@ -1,4 +1,4 @@
-#include "tests/eddy/pictures.hpp"
+#include "tests/eddy/diagrams.hpp"
 
 #include <cmath>
 
@@ -99,7 +99,7 @@ class Diagram {
   void place_lanes() {
     std::set<std::pair<std::size_t, std::string>> servers;  // so that n2 comes before n10
     for (const Op* op : trace_.ops) servers.emplace(op->node.size(), op->node);
-    for (const Transmission* sent : trace_.messages)
+    for (const MessageRecord* sent : trace_.messages)
       for (const std::string& id : {sent->src, sent->dest}) servers.emplace(id.size(), id);
     for (const auto& [size, id] : servers) {
       const double name_width = character_width * static_cast<double>(size) + 6;
@@ -111,8 +111,8 @@ class Diagram {
 
   /// Each arrival has a low row of its own, so that arrows cross if messages were reordered.
   void place_rows() {
-    std::multimap<Time, const Transmission*> waiting;
-    for (const Transmission* sent : trace_.messages)
+    std::multimap<Time, const MessageRecord*> waiting;
+    for (const MessageRecord* sent : trace_.messages)
       if (sent->arrived_at != never) waiting.emplace(sent->arrived_at, sent);
     const auto place_arrivals_until = [&](Time time) {
       for (; !waiting.empty() && waiting.begin()->first <= time; waiting.erase(waiting.begin())) {
@@ -139,7 +139,7 @@ class Diagram {
     return colour_of(op);
   }
 
-  const char* draw(const Transmission& sent, double y) {
+  const char* draw(const MessageRecord& sent, double y) {
     const Point from = {lanes_.at(sent.src), y};
     const double to_x = lanes_.at(sent.dest);
     if (sent.arrived_at == never) {
@@ -148,7 +148,7 @@ class Diagram {
       canvas_.cross(end, red);
       return red;
     }
-    const char* const colour = sent.basis == Transmission::Basis::newest_state ? ink : red;
+    const char* const colour = sent.reply_source == ReplySource::newest_state ? ink : red;
     canvas_.arrow(from, {to_x, arrivals_.at(&sent)}, colour);
     return colour;
   }
@@ -164,10 +164,10 @@ class Diagram {
   const Trace& trace_;
   const std::vector<Trace::Line> lines_;
   Canvas canvas_;
-  std::map<std::string, double> lanes_;             ///< x, by server
-  std::vector<double> rows_;                        ///< y, by line
-  std::map<const Transmission*, double> arrivals_;  ///< y
-  std::map<const Op*, double> invocations_;         ///< y
+  std::map<std::string, double> lanes_;              ///< x, by server
+  std::vector<double> rows_;                         ///< y, by line
+  std::map<const MessageRecord*, double> arrivals_;  ///< y
+  std::map<const Op*, double> invocations_;          ///< y
   double right_ = left;
   double bottom_ = top - row_height / 2;
 };

@@ -1,6 +1,6 @@
 #pragma once
 
-// The pictures of a report, as SVG documents without scripts.
+// The diagrams of a report, as SVG documents without scripts.
 
 #include "tests/eddy/trace.hpp"
 

@@ -10,7 +10,7 @@ namespace eddy {
 
 /// One life of a node's process, which ends with this object. If the process exits or hangs,
 /// NodeFailure is thrown, from these methods or from the loop.
-class Machine {
+class NodeProcess {
  public:
   struct Setup {
     std::string id;
@@ -22,9 +22,9 @@ class Machine {
 
   /// Starts the program in lockstep if the loop is virtual, and else as Maelstrom does. Throws
   /// UsageError if the program cannot run in that way.
-  static std::unique_ptr<Machine> start(Loop& loop, const Options& options, Setup setup);
+  static std::unique_ptr<NodeProcess> start(Loop& loop, const Options& options, Setup setup);
 
-  virtual ~Machine() = default;
+  virtual ~NodeProcess() = default;
 
   virtual void deliver(const std::string& line) = 0;
   virtual void pause() = 0;
@@ -34,14 +34,14 @@ class Machine {
   const std::string& partial_line() const { return process_.partial_line(); }
 
  protected:
-  Machine(Loop& loop, const Options& options, Setup setup, Strings extra_environment);
+  NodeProcess(Loop& loop, const Options& options, Setup setup, Strings extra_environment);
 
   std::string file(const char* extension) const {
     return text(setup_.directory, '/', setup_.id, extension);
   }
 
   /// Throws NodeFailure for something that the process has done, and adds its last input.
-  [[noreturn]] void fail(const std::string& kind, const std::string& deed) const;
+  [[noreturn]] void fail(const std::string& kind, const std::string& what) const;
 
   Loop& loop_;
   const Options& options_;

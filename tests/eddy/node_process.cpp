@@ -1,4 +1,4 @@
-#include "tests/eddy/machine.hpp"
+#include "tests/eddy/node_process.hpp"
 
 #include <csignal>
 #include <fstream>
@@ -17,16 +17,16 @@ Strings command_of(const Options& options) {
 }
 
 /// Any program, on the system's clock.
-class RealTimeMachine : public Machine {
+class RealTimeProcess : public NodeProcess {
  public:
-  RealTimeMachine(Loop& loop, const Options& options, Setup setup)
-      : Machine(loop, options, std::move(setup), {}) {
+  RealTimeProcess(Loop& loop, const Options& options, Setup setup)
+      : NodeProcess(loop, options, std::move(setup), {}) {
     loop_.watch(process_, [this] {
       if (!process_.transfer()) fail("exited", process_.describe_end());
       while (const auto line = process_.take_line()) setup_.on_output(*line);
     });
   }
-  ~RealTimeMachine() override { loop_.unwatch(process_); }
+  ~RealTimeProcess() override { loop_.unwatch(process_); }
 
   void deliver(const std::string& line) override {
     last_input_ = line;
@@ -38,15 +38,15 @@ class RealTimeMachine : public Machine {
 };
 
 /// A program on the node library, which takes one step at a time: see glomers/host.hpp.
-class LockstepMachine : public Machine {
+class LockstepProcess : public NodeProcess {
  public:
-  LockstepMachine(Loop& loop, const Options& options, Setup setup)
-      : Machine(loop, options, std::move(setup), {text(lockstep::variable, "=1")}),
+  LockstepProcess(Loop& loop, const Options& options, Setup setup)
+      : NodeProcess(loop, options, std::move(setup), {text(lockstep::variable, "=1")}),
         started_at_(loop.now()),
         steps_file_(file(".steps")) {
     shake_hands();
   }
-  ~LockstepMachine() override { loop_.cancel(alarm_); }
+  ~LockstepProcess() override { loop_.cancel(wake_up_timer_); }
 
   void deliver(const std::string& line) override {
     if (paused_at_) return waiting_.push_back(line);
@@ -55,7 +55,7 @@ class LockstepMachine : public Machine {
 
   void pause() override {
     paused_at_ = uptime();
-    loop_.cancel(alarm_);
+    loop_.cancel(wake_up_timer_);
   }
 
   /// Like a real process, the node cannot tell when a message arrived during the pause.
@@ -81,12 +81,13 @@ class LockstepMachine : public Machine {
     write_line(text(setup_.random.next(), ' ', setup_.wall_clock.count()));
     try {
       const std::string line = read_line();
-      if (!after_mark(lockstep::ready, line)) fail("protocol", "printed '" + brief(line) + "'");
+      if (!after_mark(lockstep::ready, line))
+        fail("protocol", "printed '" + abbreviate(line) + "'");
     } catch (const NodeFailure& failure) {
       std::string last_words;
       std::ifstream log(file(".log"));
       for (std::string line; std::getline(log, line);)
-        last_words = " Its log ends with:\n    " + brief(line, 300);
+        last_words = " Its log ends with:\n    " + abbreviate(line, 300);
       throw UsageError(text(options_.bin, " cannot run in lockstep: ", failure.what(),
                             " before it was ready.", last_words,
                             "\nLockstep and `eddy fuzz` need a ",
@@ -109,19 +110,19 @@ class LockstepMachine : public Machine {
     write_line(input);
     for (;;) {
       const std::string line = read_line();
-      if (const auto due = after_mark(lockstep::done, line)) return set_alarm(*due);
+      if (const auto due = after_mark(lockstep::done, line)) return set_wake_up_timer(*due);
       if (const auto invariant = after_mark(lockstep::broken, line))
         fail("invariant", "broke the invariant '" + *invariant + "'");
       setup_.on_output(line);
     }
   }
 
-  void set_alarm(const std::string& due) {
-    loop_.cancel(alarm_);
+  void set_wake_up_timer(const std::string& due) {
+    loop_.cancel(wake_up_timer_);
     if (due.empty()) return;
     const Time time = glomers::add_delay(started_at_, Time(std::stoll(due)));
     const Time late = time > loop_.now() ? options_.draw_lateness(setup_.random) : 0s;
-    alarm_ = loop_.at(glomers::add_delay(time, late), [this] { run_timers(); });
+    wake_up_timer_ = loop_.at(glomers::add_delay(time, late), [this] { run_timers(); });
   }
 
   void write_line(const std::string& line) {
@@ -140,27 +141,27 @@ class LockstepMachine : public Machine {
 
   const Time started_at_;
   std::ofstream steps_file_;  ///< a copy of the input, with which a debugger can repeat this life
-  TimerId alarm_;
+  TimerId wake_up_timer_;
   std::optional<Time> paused_at_;
   Strings waiting_;  ///< for the end of the pause
 };
 
 }  // namespace
 
-std::unique_ptr<Machine> Machine::start(Loop& loop, const Options& options, Setup setup) {
-  if (loop.is_virtual()) return std::make_unique<LockstepMachine>(loop, options, std::move(setup));
-  return std::make_unique<RealTimeMachine>(loop, options, std::move(setup));
+std::unique_ptr<NodeProcess> NodeProcess::start(Loop& loop, const Options& options, Setup setup) {
+  if (loop.is_virtual()) return std::make_unique<LockstepProcess>(loop, options, std::move(setup));
+  return std::make_unique<RealTimeProcess>(loop, options, std::move(setup));
 }
 
-Machine::Machine(Loop& loop, const Options& options, Setup setup, Strings extra_environment)
+NodeProcess::NodeProcess(Loop& loop, const Options& options, Setup setup, Strings extra_environment)
     : loop_(loop),
       options_(options),
       setup_(std::move(setup)),
       process_(command_of(options), std::move(extra_environment), file(".log")) {}
 
-void Machine::fail(const std::string& kind, const std::string& deed) const {
-  throw NodeFailure(kind, setup_.id, setup_.id + ' ' + deed,
-                    {"last input: " + brief(last_input_, 200)});
+void NodeProcess::fail(const std::string& kind, const std::string& what) const {
+  throw NodeFailure(kind, setup_.id, setup_.id + ' ' + what,
+                    {"last input: " + abbreviate(last_input_, 200)});
 }
 
 }  // namespace eddy
