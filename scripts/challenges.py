@@ -33,10 +33,10 @@ REQUIREMENTS = {"default-jre-headless": ["java", "-version"], "gnuplot-nox": ["g
 NODES = {"echo": "echo", "unique-ids": "unique_ids", "broadcast": "broadcast",
          "g-counter": "g_counter", "kafka": "kafka_log", "txn-rw-register": "txn_rw_register"}
 VERDICTS = {0: "valid", 1: "invalid", 2: "unknown"}  # by Maelstrom's exit status
-# In results.edn, each figure is the number after its pattern.
-FIGURES = {"msgs/op": r":servers\s+\{[^}]*:msgs-per-op",
-           "median-ms": r":stable-latencies\s+\{[^}]*\s0\.5",
-           "max-ms": r":stable-latencies\s+\{[^}]*,\s+1"}
+# In results.edn, each metric is the number after its pattern.
+METRICS = {"msgs/op": r":servers\s+\{[^}]*:msgs-per-op",
+           "stable-p50-ms": r":stable-latencies\s+\{[^}]*\s0\.5",
+           "stable-max-ms": r":stable-latencies\s+\{[^}]*,\s+1"}
 
 # `selectors` are the words that select the part, from the most specific: 6b-partition, 6b, 6, ...
 Part = collections.namedtuple("Part", "name selectors node options limits")
@@ -168,10 +168,10 @@ def find_maelstrom(given):
     return Path(found or RELEASE_DIRECTORY / "maelstrom").resolve()  # it looks for its jar nearby
 
 
-def read_figures(store):
-    """Returns Maelstrom's figures, and from its history the median latency of a successful write."""
+def read_metrics(store):
+    """Returns Maelstrom's metrics, and from its history the median latency of a successful write."""
     results = (store / "results.edn").read_text()
-    figures = {name: float(match[1]) for name, pattern in FIGURES.items()
+    metrics = {name: float(match[1]) for name, pattern in METRICS.items()
                if (match := re.search(pattern + r"\s+([\d.E-]+)", results))}
     invoked_ns, latencies_ms = {}, collections.defaultdict(list)
     for line in (store / "history.edn").read_text().splitlines():
@@ -180,7 +180,7 @@ def read_figures(store):
             invoked_ns[op["process"]] = int(op["time"])
         elif op["type"] == "ok" and op["f"] in ("add", "send", "txn"):
             latencies_ms[op["f"]].append((int(op["time"]) - invoked_ns[op["process"]]) / 1e6)
-    return figures | {f"{f}-p50-ms": statistics.median(times) for f, times in latencies_ms.items()}
+    return metrics | {f"{f}-p50-ms": statistics.median(times) for f, times in latencies_ms.items()}
 
 
 def run_test(command, directory):
@@ -195,13 +195,13 @@ def run_test(command, directory):
             print(end=".", flush=True)
 
 
-def judge(part, status, store):
-    """Returns the verdict, and the figures as text."""
+def verdict_of(part, status, store):
+    """Returns the verdict, and the metrics as text."""
     if not (store / "results.edn").exists():
         return "failed", f"Maelstrom exited with status {status}"
-    verdict, figures, texts = VERDICTS.get(status, "failed"), read_figures(store), []
-    for name in figures | part.limits:
-        value = figures.get(name, float("nan"))  # a missing figure meets no limit
+    verdict, metrics, texts = VERDICTS.get(status, "failed"), read_metrics(store), []
+    for name in metrics | part.limits:
+        value = metrics.get(name, float("nan"))  # a missing metric meets no limit
         texts.append(f"{name} {value:.0f}" if value >= 100 else f"{name} {value:.3g}")
         if limit := part.limits.get(name):
             is_met = value < float(limit)
@@ -222,17 +222,17 @@ def run_maelstrom(maelstrom, parts, arguments):
         if command not in tests:  # 3d and 3e share a test, and so do 5b and 5c
             tests[command] = run_test(command, results / part.name), results / part.name
         status, directory = tests[command]
-        verdict, figures = judge(part, status, directory / "store/latest")
+        verdict, metrics = verdict_of(part, status, directory / "store/latest")
         print("", verdict)
-        rows.append(f"{part.name:14} {verdict:10} {program.name:22} {figures}")
+        rows.append(f"{part.name:14} {verdict:10} {program.name:22} {metrics}")
         if verdict == "valid":
             passed += 1
         else:
             rows.append(f"{'':25} details: {directory / 'output.txt'}")
 
-    summary = "\n".join([*rows, f"Gossip Glomers: {passed} of {len(parts)} parts pass, judged by Maelstrom\n"])
+    summary = "\n".join([*rows, f"Gossip Glomers: {passed} of {len(parts)} parts pass, checked by Maelstrom\n"])
     (results / "summary.txt").write_text(summary)
-    print(f"\n{summary}judge    {maelstrom}\nresults  {results}")
+    print(f"\n{summary}harness  {maelstrom}\nresults  {results}")
     return int(passed < len(parts))
 
 
@@ -244,11 +244,11 @@ def main():
     if arguments.eddy:
         pace = ("in virtual time" if "--lockstep" in arguments.eddy_options else
                 "in real time: all parts take about a minute, after the build. --lockstep is faster")
-        print(f"eddy judges, {pace}. For Maelstrom, use --maelstrom.", flush=True)
+        print(f"Running under eddy, {pace}. For Maelstrom, use --maelstrom.", flush=True)
         build({"eddy", *targets})
         return run_eddy(parts, arguments)
 
-    print("Maelstrom judges: all parts take about 20 minutes, after the build. --eddy is faster.", flush=True)
+    print("Running under Maelstrom: all parts take about 20 minutes, after the build. --eddy is faster.", flush=True)
     install_requirements()
     maelstrom = find_maelstrom(arguments.maelstrom)
     build(targets)

@@ -43,7 +43,7 @@ class LockstepProcess : public NodeProcess {
   LockstepProcess(Loop& loop, const Options& options, Setup setup)
       : NodeProcess(loop, options, std::move(setup), {text(lockstep::variable, "=1")}),
         started_at_(loop.now()),
-        steps_file_(file(".steps")) {
+        replay_file_(file(".replay")) {
     shake_hands();
   }
   ~LockstepProcess() override { loop_.cancel(wake_up_timer_); }
@@ -121,12 +121,12 @@ class LockstepProcess : public NodeProcess {
     loop_.cancel(wake_up_timer_);
     if (due.empty()) return;
     const Time time = glomers::add_delay(started_at_, Time(std::stoll(due)));
-    const Time late = time > loop_.now() ? options_.draw_lateness(setup_.random) : 0s;
+    const Time late = time > loop_.now() ? options_.draw_scheduling_jitter(setup_.random) : 0s;
     wake_up_timer_ = loop_.at(glomers::add_delay(time, late), [this] { run_timers(); });
   }
 
   void write_line(const std::string& line) {
-    steps_file_ << line << '\n';
+    replay_file_ << line << '\n';
     process_.write_line(line);
   }
 
@@ -140,7 +140,7 @@ class LockstepProcess : public NodeProcess {
   }
 
   const Time started_at_;
-  std::ofstream steps_file_;  ///< a copy of the input, with which a debugger can repeat this life
+  std::ofstream replay_file_;  ///< a copy of the input, with which a debugger can repeat this life
   TimerId wake_up_timer_;
   std::optional<Time> paused_at_;
   Strings waiting_;  ///< for the end of the pause

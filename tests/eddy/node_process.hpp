@@ -14,7 +14,7 @@ class NodeProcess {
  public:
   struct Setup {
     std::string id;
-    std::string directory;  ///< for ID.log, and in virtual time ID.steps
+    std::string directory;  ///< for ID.log, and in virtual time ID.replay
     std::function<void(const std::string& line)> on_output;
     Random random;    ///< used only in virtual time
     Time wall_clock;  ///< at the start, in virtual time

@@ -91,13 +91,13 @@ struct MessageFault {
 std::string message_fault_of(const MessageRecord& sent, bool was_overtaken,
                              const std::vector<const Op*>& ops) {
   if (sent.is_lost()) return "was lost " + cause_of_loss(sent);
-  if (sent.reply_source == ReplySource::stale_state) return "came from an old state";
+  if (sent.reply_source == ReplySource::stale_state) return "was stale";
   if (sent.reply_source == ReplySource::injected_error) return "was an injected error";
   if (was_overtaken) return "was overtaken by a later message";
   for (const Op* op : ops)
     if (op->node == sent.dest && sent.sent_at <= op->completed_at &&
         op->completed_at < sent.arrived_at)
-      return "was still under way when " + op->name() + " ended";
+      return "was still in flight when " + op->name() + " ended";
   if (sent.status == DeliveryStatus::duplicated) return "arrived twice";
   return "";
 }
@@ -176,7 +176,7 @@ void add_faults(Trace& trace, const Run& run) {
 Trace::Line line_of(const MessageRecord& sent, std::size_t max_value_size) {
   Trace::Line line = {sent.sent_at, "", &sent};
   line.text = text("    ", sent.src, " -> ", sent.dest, ' ', abbreviate(sent.body, max_value_size));
-  if (sent.reply_source == ReplySource::stale_state) line.text += ", FROM AN OLD STATE";
+  if (sent.reply_source == ReplySource::stale_state) line.text += ", STALE";
   if (sent.status == DeliveryStatus::duplicated) line.text += ", DUPLICATED";
   if (sent.is_lost())
     line.text += ", LOST " + cause_of_loss(sent);

@@ -79,7 +79,7 @@ Message from_line(std::string_view line) {
   Json json = from_text(line);
   if (!json.is_object() || !json["src"].is_string() || !json["dest"].is_string() ||
       !json["body"].is_object())
-    throw std::invalid_argument("a line that lacks src, dest or body");
+    throw std::invalid_argument("a line that is missing src, dest or body");
   json.erase("id");
   if (json.size() > 3) throw std::invalid_argument("a line with fields beside src, dest and body");
   return {json["src"], json["dest"], std::move(json["body"])};

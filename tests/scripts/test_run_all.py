@@ -77,12 +77,12 @@ class Fixture(unittest.TestCase):
 
 
 class OptionsTest(Fixture):
-    def test_maelstrom_judges_if_it_is_on_the_path(self):
-        self.assertIn("eddy judges, in real time", self.run_all(0))
+    def test_maelstrom_is_used_if_it_is_on_the_path(self):
+        self.assertIn("Running under eddy, in real time", self.run_all(0))
         shutil.copy(self.launcher, "bin")
-        self.assertIn("15 of 15 parts pass, judged by Maelstrom", self.run_all(0))
+        self.assertIn("15 of 15 parts pass, checked by Maelstrom", self.run_all(0))
         for options in ["--eddy"], ["--lockstep"], ["--quick"], ["--", "--seed", "2"]:
-            self.assertIn("eddy judges", self.run_all(0, *options))
+            self.assertIn("Running under eddy", self.run_all(0, *options))
             self.assertIn("cannot go with", self.run_all(254, "--maelstrom", *options))
 
     def test_passes_the_options_to_eddy(self):
@@ -121,10 +121,10 @@ class MaelstromTest(Fixture):
         return super().run_all(expected_status, "--only", "3e,3d", "--program", "3=/bin/sh -a 1",
                                "--maelstrom", *arguments, **results)
 
-    def test_prints_the_figures_in_the_order_of_the_challenges(self):
+    def test_prints_the_metrics_in_the_order_of_the_challenges(self):
         output = self.run_all(0)
-        self.assertIn("msgs/op 1.5 (< 30), median-ms 1 (< 400), max-ms 599 (< 600), add-p50-ms 2.5\n3e ", output)
-        self.assertIn("2 of 2 parts pass, judged by Maelstrom", output)
+        self.assertIn("msgs/op 1.5 (< 30), stable-p50-ms 1 (< 400), stable-max-ms 599 (< 600), add-p50-ms 2.5\n3e ", output)
+        self.assertIn("2 of 2 parts pass, checked by Maelstrom", output)
 
     def test_runs_a_shared_test_once_with_the_arguments_of_the_node(self):
         [output] = Path(self.run_all(0).split()[-1]).glob("*/output.txt")

@@ -66,7 +66,7 @@ TEST_CASE_METHOD(Story, "the sentence says what became of the messages that matt
   }
   SECTION("late") {
     run.messages[3].arrived_at = 10s;
-    CHECK(sentence() == "It is stale; n0's 'second' to n1 was still under way when #1 ended.");
+    CHECK(sentence() == "It is stale; n0's 'second' to n1 was still in flight when #1 ended.");
   }
   SECTION("a message in the other direction comes second") {
     run.messages.push_back({"n1", "n0", "ack", "{}", 2, 5s, never, DeliveryStatus::dropped});
@@ -99,7 +99,7 @@ TEST_CASE_METHOD(Reports, "fuzzing finds the bug of each naive node, and shrinks
       {"unique-ids", "sent each other nothing"},
       {"broadcast", "was lost"},
       {"g-counter", "wrong-sum"},
-      {"kafka", "was still under way"},
+      {"kafka", "was still in flight"},
       {"txn-rw-register", "from the middle of"}};
   const auto [workload, cause] = GENERATE(from_range(causes));
   std::string program = solution_of(workload);
@@ -119,9 +119,8 @@ TEST_CASE_METHOD(Reports, "a stale reply of seq-kv is named") {
   const Options test =
       options("g_counter/naive_g_counter",
               "--lockstep -w g-counter --node-count 2 --time-limit 0.001 --seeds 50");
-  CHECK_THAT(
-      explain(Search().run(test, directory)),
-      ContainsSubstring("seq-kv's reply to n") && ContainsSubstring("came from an old state"));
+  CHECK_THAT(explain(Search().run(test, directory)),
+             ContainsSubstring("seq-kv's reply to n") && ContainsSubstring("was stale"));
 }
 
 TEST_CASE_METHOD(Reports, "the library's error is quoted, and lockstep's rule for the time") {

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""figures.py: rewrites the tables of figures on the challenges' pages, from tests in eddy's virtual
-time. With --check, it changes nothing, and fails if a figure is more than 10 % off."""
+"""metrics.py: rewrites the tables of metrics on the challenges' pages, from tests in eddy's virtual
+time. With --check, it changes nothing, and fails if a metric is more than 10 % off."""
 import argparse
 import collections
 import json
@@ -14,16 +14,16 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 TOLERANCE = 0.1
 # On a page, the table follows this line.
-MARKER = "<!-- scripts/figures.py writes this table. -->\n"
-HEADINGS = {"msgs/op": "Messages/op", "bytes/op": "Bytes/op", "median-ms": "Median (ms)", "max-ms": "Maximum (ms)",
+MARKER = "<!-- scripts/metrics.py writes this table. -->\n"
+HEADINGS = {"msgs/op": "Messages/op", "bytes/op": "Bytes/op", "stable-p50-ms": "Median (ms)", "stable-max-ms": "Maximum (ms)",
             "send-p50-ms": "Median send (ms)", "lag-ms": "Lag (ms)"}
 
 # Each row has a label, a program, and further options for eddy.
-Table = collections.namedtuple("Table", "options figures rows")
+Table = collections.namedtuple("Table", "options metrics rows")
 TABLES = {
     "broadcast": Table(
         "-w broadcast --rate 100 --latency 100 --node-count 25",
-        ["msgs/op", "bytes/op", "median-ms", "max-ms"],
+        ["msgs/op", "bytes/op", "stable-p50-ms", "stable-max-ms"],
         [("Simple", "simple_broadcast", "-- --interval-ms 250"),
          ("Optimized", "broadcast", ""),
          ("Simple, `--delivery ideal`", "simple_broadcast", "--delivery ideal -- --interval-ms 250"),
@@ -51,13 +51,13 @@ TABLES = {
 
 
 def measure(eddy, program, options):
-    """Returns the figures of one test, by name."""
+    """Returns the metrics of one test, by name."""
     with tempfile.TemporaryDirectory() as store:
         test = subprocess.run([eddy, "test", "--lockstep", "--time-limit", "20", "--store", store,
                                "--bin", program, *options.split()], capture_output=True, text=True)
         if test.returncode:
-            sys.exit(f"{test.stdout}{test.stderr}figures: {program.name} does not pass with {options}")
-        return json.loads(Path(store, "latest/results.json").read_text())["figures"]
+            sys.exit(f"{test.stdout}{test.stderr}metrics: {program.name} does not pass with {options}")
+        return json.loads(Path(store, "latest/results.json").read_text())["metrics"]
 
 
 def line_of(cells):
@@ -66,11 +66,11 @@ def line_of(cells):
 
 def measure_table(build, challenge, table):
     """Returns the table in Markdown, with two significant digits."""
-    text = line_of(["Solution", *(HEADINGS[name] for name in table.figures)])
-    text += "|---|" + "--:|" * len(table.figures) + "\n"
+    text = line_of(["Solution", *(HEADINGS[name] for name in table.metrics)])
+    text += "|---|" + "--:|" * len(table.metrics) + "\n"
     for label, program, options in table.rows:
-        figures = measure(build / "eddy", build / challenge / program, f"{table.options} {options}")
-        text += line_of([label, *(f"{float(f'{figures[name]:.2g}'):g}" for name in table.figures)])
+        metrics = measure(build / "eddy", build / challenge / program, f"{table.options} {options}")
+        text += line_of([label, *(f"{float(f'{metrics[name]:.2g}'):g}" for name in table.metrics)])
     return text
 
 
@@ -91,14 +91,14 @@ def main():
     arguments = parser.parse_args()
     programs = [row[1] for table in TABLES.values() for row in table.rows]
     if not arguments.build and subprocess.run([ROOT / "scripts/build.sh", "eddy", *programs]).returncode:
-        sys.exit("figures: the build failed")
+        sys.exit("metrics: the build failed")
 
     stale = []
     for challenge, table in TABLES.items():
         page = ROOT / challenge / "README.md"
         before, marker, rest = page.read_text().partition(MARKER)
         if not marker:
-            sys.exit(f"figures: {page} lacks the line {MARKER}")
+            sys.exit(f"metrics: {page} lacks the line {MARKER}")
         shown = re.match(r"(\|.*\n)*", rest)[0]
         measured = measure_table((arguments.build or ROOT / "build").resolve(), challenge, table)
         if not arguments.check:
@@ -107,7 +107,7 @@ def main():
         elif not tables_agree(shown, measured):
             stale.append(f"{page} shows\n{shown}but eddy measures\n{measured}\n")
     if stale:
-        sys.exit("".join(stale) + "If that is intended, run scripts/figures.py, and read the text around the tables.")
+        sys.exit("".join(stale) + "If that is intended, run scripts/metrics.py, and read the text around the tables.")
 
 
 if __name__ == "__main__":
