@@ -1,77 +1,95 @@
 #include "tests/eddy/wire.hpp"
 
-#include <charconv>
-
 namespace eddy {
 namespace {
 
-constexpr std::string_view box_prefix = "\x7fnumber:";
+/// Builds a value from the events of nlohmann/json's SAX parser, which unlike Json::parse() reveals
+/// a number's original text.
+struct BoxingParser {
+  /// Json copies and prints its values recursively, so deeper nesting could overflow the stack.
+  static constexpr std::size_t max_depth = 1000;
 
-/// Json copies and prints its values recursively.
-constexpr int max_depth = 1000;
+  bool null() { return add(nullptr); }
+  bool boolean(bool value) { return add(value); }
+  bool string(std::string& value) { return add(std::move(value)); }
+  bool binary(Json::binary_t&) { return false; }
+  bool number_integer(std::int64_t value) { return add(value); }
 
-/// Returns the length of the string, number or single character with which the text begins.
-std::size_t token_size(std::string_view text) {
-  if (text[0] == '-' || (text[0] >= '0' && text[0] <= '9'))
-    return std::min(text.find_first_not_of("0123456789+-.eE"), text.size());
-  if (text[0] != '"') return 1;
-  std::size_t end = 1;
-  while (end < text.size() && text[end] != '"') end += text[end] == '\\' ? 2 : 1;
-  return std::min(end + 1, text.size());
-}
-
-bool needs_box(std::string_view token) {
-  if (token.size() < 2 || token[0] == '"') return false;
-  std::int64_t integer = 0;
-  const auto [end, error] = std::from_chars(token.data(), token.data() + token.size(), integer);
-  return (error != std::errc() || end != token.data() + token.size()) && Json::accept(token);
-}
-
-/// Equal fractions, such as 0.5 and 5e-1, get the same box.
-std::string boxed(std::string_view number) {
-  std::string digits(number);
-  if (number.find_first_of(".eE") != number.npos) {
-    const double fraction = Json::parse(number);
-    digits = Json(fraction == 0 ? 0.0 : fraction).dump();
+  bool number_unsigned(std::uint64_t value) {
+    return value > INT64_MAX ? add_box(std::to_string(value)) : number_integer(std::int64_t(value));
   }
-  return '"' + std::string(box_prefix) + digits + '"';
+
+  /// An integer beyond 64 bits also arrives here, and keeps its digits. Maelstrom reads a fraction
+  /// as a double, so equal fractions such as 0.5 and 5e-1 get the same box.
+  bool number_float(double value, const std::string& digits) {
+    if (digits.find_first_of(".eE") == digits.npos) return add_box(digits);
+    return add_box(Json(value == 0 ? 0.0 : value).dump());
+  }
+
+  bool key(std::string& name) {
+    next_key = std::move(name);
+    return true;
+  }
+
+  bool end_object() {
+    open.pop_back();
+    return true;
+  }
+
+  bool start_object(std::size_t) { return add(Json::object()); }
+  bool start_array(std::size_t) { return add(Json::array()); }
+  bool end_array() { return end_object(); }
+  bool parse_error(std::size_t, const std::string&, const Json::exception&) { return false; }
+
+  bool add_box(const std::string& digits) {
+    return add(Json::binary(std::vector<std::uint8_t>(digits.begin(), digits.end())));
+  }
+
+  bool add(Json value) {
+    if (open.size() > max_depth) throw std::invalid_argument("a value that is nested too deeply");
+    Json& parent = *open.back();
+    Json& added = parent.is_object() ? parent[next_key] : parent.emplace_back();
+    added = std::move(value);
+    if (added.is_structured()) open.push_back(&added);
+    return true;
+  }
+
+  std::vector<Json*> open;  ///< the arrays and objects that have begun but not ended
+  std::string next_key = {};
+};
+
+void print(const Json& json, std::string& out) {
+  if (is_boxed_number(json)) {
+    out.append(json.get_binary().begin(), json.get_binary().end());
+  } else if (json.is_number_integer()) {
+    out += std::to_string(json.get<std::int64_t>());  // which is far faster than dump()
+  } else if (!json.is_structured()) {
+    out += glomers::to_text(json);
+  } else {
+    out += json.is_object() ? '{' : '[';
+    for (auto item = json.begin(); item != json.end(); ++item) {
+      if (item != json.begin()) out += ',';
+      if (json.is_object()) out += glomers::to_text(item.key()) + ':';
+      print(*item, out);
+    }
+    out += json.is_object() ? '}' : ']';
+  }
 }
 
 }  // namespace
 
 Json from_text(std::string_view text) {
-  std::string first_value;
-  for (int depth = 0; !text.empty();) {
-    const std::string_view token = text.substr(0, token_size(text));
-    text.remove_prefix(token.size());
-    if (needs_box(token))
-      first_value += boxed(token);
-    else
-      first_value += token;
-    if ((token == "{" || token == "[") && ++depth > max_depth)
-      throw std::invalid_argument("a value that is nested too deeply");
-    if ((token == "}" || token == "]") && --depth == 0) break;
-  }
-  Json json = Json::parse(first_value, nullptr, /*allow_exceptions=*/false);
-  if (json.is_discarded()) throw std::invalid_argument("a line that is not JSON");
-  return json;
+  Json values = Json::array();
+  BoxingParser parser = {{&values}};
+  if (!Json::sax_parse(text, &parser, Json::input_format_t::json, /*strict=*/false))
+    throw std::invalid_argument("a line that is not JSON");
+  return std::move(values[0]);
 }
 
 std::string to_text(const Json& json) {
-  const std::string with_boxes = glomers::to_text(json);
   std::string text;
-  std::size_t copied = 0;
-  for (std::size_t box; (box = with_boxes.find(box_prefix, copied)) != with_boxes.npos;) {
-    const std::size_t digits = box + box_prefix.size();
-    const std::size_t quote = with_boxes.find('"', digits);
-    text.append(with_boxes, copied, box - 1 - copied).append(with_boxes, digits, quote - digits);
-    copied = quote + 1;
-  }
-  return text.append(with_boxes, copied);
-}
-
-bool is_boxed_number(const Json& json) {
-  return json.is_string() && json.get_ref<const std::string&>().starts_with(box_prefix);
+  print(json, text);
+  return text;
 }
 
 Message from_line(std::string_view line) {
@@ -81,7 +99,8 @@ Message from_line(std::string_view line) {
       !json["body"].is_object())
     throw std::invalid_argument("a line that is missing src, dest or body");
   json.erase("id");
-  if (json.size() > 3) throw std::invalid_argument("a line with fields beside src, dest and body");
+  if (json.size() > 3)
+    throw std::invalid_argument("a line with fields other than src, dest and body");
   return {json["src"], json["dest"], std::move(json["body"])};
 }
 

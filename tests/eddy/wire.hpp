@@ -1,9 +1,10 @@
 #pragma once
 
-// JSON text, read and written as Maelstrom does.
+// Reads and writes JSON text as Maelstrom does.
 //
-// Maelstrom's numbers are exact at any length, and 1.0 is not 1. Neither is true of Json, so inside
-// eddy every number but a 64-bit integer is a *boxed* number: a string with a prefix.
+// In Maelstrom, integers are exact at any length, and 1.0 differs from 1. Neither is true of Json,
+// so eddy *boxes* every number that is not a 64-bit integer: it stores the number's digits as a
+// binary value. JSON text has no binary values, so a box cannot be confused with a node's own data.
 
 #include "glomers/message.hpp"
 
@@ -12,18 +13,21 @@ namespace eddy {
 using glomers::Json;
 using glomers::Message;
 
-/// Parses the first object or array of the text, and ignores what follows it. Throws
-/// std::invalid_argument.
+/// Parses the first value in the text, and ignores what follows it. Throws std::invalid_argument.
 Json from_text(std::string_view text);
 
+/// Prints the value on one line. Use this instead of Json::dump(), which cannot print a box.
 std::string to_text(const Json& json);
 
-bool is_boxed_number(const Json& json);
+inline bool is_boxed_number(const Json& json) {
+  return json.is_binary();
+}
 
-/// Parses a node's output. Throws std::invalid_argument with a phrase such as "an empty line".
+/// Parses a line of a node's output. Throws std::invalid_argument with a phrase that describes the
+/// line, such as "an empty line".
 Message from_line(std::string_view line);
 
-/// A node's input, without the newline. The message must have an id.
+/// Prints a line of a node's input, without the newline. The message must have an id.
 std::string to_line_with_id(const Message& message);
 
 }  // namespace eddy

@@ -146,6 +146,14 @@ TEST_CASE_METHOD(Reports, "a node that breaks the protocol ends the test") {
              ContainsSubstring("'c0', which has left") && ContainsSubstring("init_ok"));
 }
 
+TEST_CASE_METHOD(Reports, "a failed cas quotes a fraction as the node wrote it") {
+  const std::string cas =
+      R"(echo '{"src":"n0","dest":"lin-kv","body":{"type":"cas","key":1,"from":0,"to":1.5,)"
+      R"("create_if_not_exists":true}}'; read m;)";
+  CHECK_THAT(explain_script("read m;" + cas + cas),
+             ContainsSubstring(R"("text":"current value 1.5 is not 0")"));
+}
+
 TEST_CASE_METHOD(Reports, "a node that does not flush its output is told so") {
   CHECK_THAT(explain(run("echo/naive_echo", "-w echo --node-count 1")),
              ContainsSubstring("it printed no output") && ContainsSubstring("flush"));
