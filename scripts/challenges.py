@@ -10,8 +10,10 @@ import collections
 import hashlib
 import http.client
 import io
+import json
 import os
 import re
+import shlex
 import shutil
 import statistics
 import subprocess
@@ -81,34 +83,36 @@ def parse_arguments(words):
     arguments.commands = {}  # by selector
     for choice in arguments.program:
         selector, _, command = choice.partition("=")
-        if not command.split():
+        try:
+            program, *node_arguments = shlex.split(command)
+        except ValueError:
             parser.error(f"--program takes PART=PROGRAM, not '{choice}'")
-        arguments.commands[selector] = command.split()
+        arguments.commands[selector] = Path(os.path.abspath(program)), *node_arguments
     for selector in [*arguments.only, *arguments.commands]:
         if not any(selector in part.selectors for part in read_parts()):
             fail(f"there is no part '{selector}'; scripts/challenges.txt lists them", 254)
-    for path in [arguments.maelstrom, *(command[0] for command in arguments.commands.values())]:
+    others = [command[0] for command in arguments.commands.values() if not is_in_project(command[0])]
+    for path in [arguments.maelstrom, *others]:
         if path and not shutil.which(os.path.abspath(path)):
-            fail(f"'{path}' is not an executable file", 254)
+            fail(f"'{os.path.relpath(path)}' is not an executable file", 254)
     return arguments
 
 
+def is_in_project(binary):
+    """Whether this project builds the binary, in which case it need not exist yet."""
+    return binary.parent.parent == ROOT / "build" and (ROOT / binary.parent.name).is_dir()
+
+
+def users_command(part, arguments):
+    """Returns the binary and the arguments that --program has chosen for the part, or None."""
+    return next((arguments.commands[name] for name in part.selectors if name in arguments.commands), None)
+
+
 def command_of(part, arguments):
-    """Returns the part's program and its arguments."""
-    for selector in part.selectors:
-        if selector in arguments.commands:
-            program, *rest = arguments.commands[selector]
-            return Path(program).absolute(), *rest
+    """Returns the part's binary and its arguments."""
     is_simple = arguments.simple and (ROOT / part.node / "simple.cpp").exists()
-    return (ROOT / "build" / part.node / (f"simple_{part.node}" if is_simple else part.node),)
-
-
-def target_of(part, arguments):
-    """Returns the target that builds the part's program, or None if that is not in this project."""
-    program = command_of(part, arguments)[0]
-    is_ours = program.parent.parent == ROOT / "build" and (ROOT / program.parent.name).is_dir()
-    is_chosen = arguments.commands.keys() & part.selectors
-    return program.name if is_ours or not is_chosen else None
+    ours = ROOT / "build" / part.node / (f"simple_{part.node}" if is_simple else part.node)
+    return users_command(part, arguments) or (ours,)
 
 
 def build(targets):
@@ -116,13 +120,39 @@ def build(targets):
         fail("the build failed")
 
 
+def suite_line(part, arguments):
+    """Returns the part as a line for `eddy suite`."""
+    binary, *node_arguments = command_of(part, arguments)
+    options = [*part.options, "--bin", str(binary)]
+    # A wrong node can be lucky with one seed, and in virtual time more seeds are cheap.
+    if "--lockstep" in arguments.eddy_options and users_command(part, arguments):
+        options += ["--seeds", "10"]
+    quoted = (json.dumps(word, ensure_ascii=False) for word in [*options, "--", *node_arguments])
+    limits = (f"{name}<{limit}" for name, limit in part.limits.items())
+    return " ".join([part.name, "|", *quoted, "|", *limits]) + "\n"
+
+
 def run_eddy(parts, arguments):
-    command = [ROOT / "build/eddy", "suite", CHALLENGES, "--only", ",".join(part.name for part in parts)]
-    if arguments.simple:
-        command.append("--simple")
-    for choice in arguments.program:
-        command += ["--program", choice]
-    return subprocess.run([*command, *arguments.eddy_options]).returncode
+    with tempfile.TemporaryDirectory() as directory:
+        suite = Path(directory, CHALLENGES.name)
+        suite.write_text("".join(suite_line(part, arguments) for part in parts))
+        return subprocess.run([ROOT / "build/eddy", "suite", suite, *arguments.eddy_options]).returncode
+
+
+def suggest_stronger_test(part, arguments):
+    """The challenges' own tests are weak. For example, part 6c passes without any replication."""
+    binary, *node_arguments = command_of(part, arguments)
+    options = dict(zip(part.options[::2], part.options[1::2]))
+    command = [os.path.relpath(ROOT / "build/eddy"), "fuzz", "--strict", "-w", options["-w"]]
+    command += ["--bin", os.path.relpath(binary)]
+    if options["--node-count"] == "1":
+        command += ["--node-count", "1"]
+    if "--consistency-models" in options:
+        command += ["--consistency-models", options["--consistency-models"]]
+    if node_arguments:
+        command += ["--", *node_arguments]
+    first = "" if (ROOT / "build/eddy").exists() else f"{os.path.relpath(ROOT / 'scripts/build.sh')} eddy && "
+    print(f"For a stronger test, with more checks and faults, run: {first}{shlex.join(command)}")
 
 
 # Maelstrom.
@@ -240,19 +270,26 @@ def main():
     arguments = parse_arguments(sys.argv[1:])
     wanted = set(arguments.only or arguments.commands)
     parts = [part for part in read_parts() if not wanted or wanted & set(part.selectors)]
-    targets = {target_of(part, arguments) for part in parts} - {None}
+    binaries = [command_of(part, arguments)[0] for part in parts]
+    targets = {binary.name for binary in binaries if is_in_project(binary)}
     if arguments.eddy:
         pace = ("in virtual time" if "--lockstep" in arguments.eddy_options else
-                "in real time: all parts take about a minute, after the build. --lockstep is faster")
+                "in real time. All parts take about a minute after the build; --lockstep is faster")
         print(f"Running under eddy, {pace}. For Maelstrom, use --maelstrom.", flush=True)
         build({"eddy", *targets})
-        return run_eddy(parts, arguments)
+        status = run_eddy(parts, arguments)
+    else:
+        print("Running under Maelstrom. All parts take about 20 minutes after the build; --eddy is faster.",
+              flush=True)
+        install_requirements()
+        maelstrom = find_maelstrom(arguments.maelstrom)
+        build(targets)
+        status = run_maelstrom(maelstrom, parts, arguments)
 
-    print("Running under Maelstrom: all parts take about 20 minutes, after the build. --eddy is faster.", flush=True)
-    install_requirements()
-    maelstrom = find_maelstrom(arguments.maelstrom)
-    build(targets)
-    return run_maelstrom(maelstrom, parts, arguments)
+    users_parts = [part for part in parts if users_command(part, arguments)]
+    if status == 0 and users_parts and (ROOT / "tests/eddy").exists():
+        suggest_stronger_test(users_parts[-1], arguments)
+    return status
 
 
 if __name__ == "__main__":

@@ -16,6 +16,12 @@ from unittest import mock
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "scripts"))
 import challenges
 
+EDDY = """#!/bin/sh
+suite=$2
+shift 2
+echo "eddy $*" >>calls
+while read -r line; do echo "$line"; done <"$suite" >>calls
+"""
 MAELSTROM = """#!/bin/sh
 echo "$@"
 [ "$STATUS" != 255 ] || exit 255
@@ -36,12 +42,13 @@ class Fixture(unittest.TestCase):
         self.work = Path(tempfile.mkdtemp(suffix=" with a space")).resolve()
         self.addCleanup(shutil.rmtree, self.work)
         os.chdir(self.work)
-        for name in "maelstrom", "bin", "build", "scripts", "tests/eddy", "broadcast":
+        for name in "maelstrom", "bin", "build", "scripts", "tests/eddy", *challenges.NODES.values():
             os.makedirs(name)
         Path("broadcast/simple.cpp").touch()
         os.symlink(shutil.which("mkdir"), "bin/mkdir")  # a PATH without the user's own Maelstrom
-        for name in "scripts/build.sh", "scripts/setup.sh", "build/eddy":
+        for name in "scripts/build.sh", "scripts/setup.sh":
             self.write_program(name, f'#!/bin/sh\necho "{Path(name).name} $*" >>calls\n')
+        self.write_program("build/eddy", EDDY)
         self.launcher = self.write_program("maelstrom/maelstrom", MAELSTROM)
         self.archive = self.work / "release.tar.bz2"
         with tarfile.open(self.archive, "w:bz2") as archive:
@@ -73,7 +80,7 @@ class Fixture(unittest.TestCase):
 
     def calls(self, *arguments):
         self.run_all(0, *arguments)
-        return Path("calls").read_text().replace(str(challenges.CHALLENGES), "FILE").splitlines()
+        return Path("calls").read_text().replace(f"{self.work}/", "").replace('"', "").splitlines()
 
 
 class OptionsTest(Fixture):
@@ -85,21 +92,38 @@ class OptionsTest(Fixture):
             self.assertIn("Running under eddy", self.run_all(0, *options))
             self.assertIn("cannot go with", self.run_all(254, "--maelstrom", *options))
 
-    def test_passes_the_options_to_eddy(self):
-        self.assertEqual(self.calls("--only=1,3a", "--simple", "--lockstep", "--quick", "--", "--seed", "2"),
-                         ["build.sh echo eddy simple_broadcast",
-                          "eddy suite FILE --only 1,3a --simple --lockstep --time-limit 5 --seed 2"])
+    def test_passes_the_selected_parts_and_the_options_to_eddy(self):
+        self.assertEqual(self.calls("--only=1,3d", "--simple", "--lockstep", "--quick", "--", "--seed", "2"), [
+            "build.sh echo eddy simple_broadcast",
+            "eddy --lockstep --time-limit 5 --seed 2",
+            "1 | -w echo --node-count 1 --time-limit 10 --bin build/echo/echo -- |",
+            "3d | -w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100 --bin "
+            "build/broadcast/simple_broadcast -- | msgs/op<30 stable-p50-ms<400 stable-max-ms<600"])
+
+    def test_the_most_specific_program_runs_with_its_arguments(self):
+        lines = self.calls("--program", "kafka=/bin/sh -a 1,2", "--program", "5b=/bin/cat")[2:]
+        self.assertEqual([line.split("--bin ")[1] for line in lines],
+                         ["/bin/sh -- -a 1,2 |", "/bin/cat -- |", "/bin/sh -- -a 1,2 |"])
+
+    def test_only_a_users_node_gets_ten_seeds_and_only_in_virtual_time(self):
+        options = "--only", "1,2", "--program", "2=/bin/sh"
+        self.assertEqual(["--seeds 10" in line for line in self.calls(*options, "--lockstep")[2:]], [False, True])
+        self.assertNotIn("--seeds", "".join(self.calls(*options)))
+
+    def test_suggests_a_stronger_test_only_after_a_users_node_has_passed(self):
+        self.write_program("mine", "")
+        self.assertIn("run: build/eddy fuzz --strict -w txn-rw-register --bin mine --node-count 1 "
+                      "--consistency-models read-uncommitted -- -a\n", self.run_all(0, "--program", "6a=mine -a"))
+        self.assertNotIn("stronger", self.run_all(0))
+        self.assertNotIn("stronger", self.run_all(1, "--program", "1=mine", "--maelstrom", status=1))
 
     def test_builds_only_the_solutions_that_run(self):
-        self.assertEqual(self.calls("--program", "5=/bin/sh -a 1,2"),
-                         ["build.sh eddy", "eddy suite FILE --only 5a,5b,5c --program 5=/bin/sh -a 1,2"])
+        self.assertEqual(self.calls("--program", "5=/bin/sh")[0], "build.sh eddy")
         self.assertEqual(self.calls("--program", "5=/bin/sh", "--only", "4,5a")[0], "build.sh eddy g_counter")
         self.assertEqual(self.calls("--program", "5=/bin/sh", "--maelstrom"), [])
 
-    def test_rebuilds_a_node_that_the_user_has_added(self):
-        for name in "mine", "build/mine":
-            os.makedirs(name)
-        self.write_program("build/mine/mine", "")
+    def test_builds_a_new_node_that_has_never_been_built(self):
+        os.mkdir("mine")
         self.assertEqual(self.calls("--program", "3c=build/mine/mine")[0], "build.sh eddy mine")
 
     def test_exits_with_the_status_of_eddy(self):
@@ -127,7 +151,8 @@ class MaelstromTest(Fixture):
         self.assertIn("2 of 2 parts pass, checked by Maelstrom", output)
 
     def test_runs_a_shared_test_once_with_the_arguments_of_the_node(self):
-        [output] = Path(self.run_all(0).split()[-1]).glob("*/output.txt")
+        self.run_all(0)
+        [output] = Path("store/maelstrom").glob("*/*/output.txt")
         self.assertRegex(output.read_text(), "^test --bin /bin/sh -w broadcast --node-count 25 .* -- -a 1$")
 
     def test_fails_if_a_part_does(self):

@@ -17,7 +17,7 @@ struct Fixture {
   /// The program is in the build directory, unless its path is absolute.
   static Options options(const std::string& program, const std::string& line) {
     Options options;
-    options.node_arguments = parse_flags(split(line, " "), flags_of(options)).operands;
+    parse_options(split(line, " "), options);
     options.bin = std::filesystem::path(BUILD) / program;
     return options;
   }

@@ -40,10 +40,9 @@ std::unique_ptr<Workload> make_workload(const Options& options) {
   return challenge_of(options.workload).make(options);
 }
 
-std::string solution_of(const std::string& workload, bool is_simple) {
-  const std::string name = challenge_of(workload).solution;
-  const bool has_simple = name != "echo" && name != "unique_ids";
-  return text(name, '/', is_simple && has_simple ? "simple_" : "", name);
+std::string solution_of(const std::string& workload) {
+  const char* const name = challenge_of(workload).solution;
+  return text(name, '/', name);
 }
 
 }  // namespace eddy

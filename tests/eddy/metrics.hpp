@@ -1,0 +1,58 @@
+#pragma once
+
+// The table of metrics, from which reports, --help and the check of --limits take names and units.
+
+#include <map>
+
+#include "tests/eddy/basics.hpp"
+
+namespace eddy {
+
+struct Metric {
+  std::string name;
+  std::string unit;        ///< a phrase that follows the value
+  Strings workloads = {};  ///< empty if every workload has this metric
+};
+
+/// OP stands for each kind of operation in the workload.
+inline const std::vector<Metric> metric_table = {
+    {"ops", "operations"},
+    {"ok-fraction", "of the operations succeeded"},
+    {"msgs", "messages between servers"},
+    {"msgs/op", "messages between servers per operation"},
+    {"bytes/op", "bytes between servers per operation"},
+    {"stable-p50-ms", "ms until a value is visible everywhere, median", {"broadcast"}},
+    {"stable-max-ms", "ms until a value is visible everywhere, maximum", {"broadcast"}},
+    {"lag-ms",
+     "ms for which reads missed an acknowledged write, maximum",
+     {"g-counter", "kafka", "txn-rw-register"}},
+    {"OP-p50-ms", "ms until the reply, median"},
+    {"OP-p99-ms", "ms until the reply, 99th percentile"}};
+
+inline const std::map<std::string, Strings> operations_by_workload = {
+    {"echo", {"echo"}},
+    {"unique-ids", {"generate"}},
+    {"broadcast", {"broadcast", "read"}},
+    {"g-counter", {"add", "read"}},
+    {"kafka", {"send", "poll", "assign"}},
+    {"txn-rw-register", {"txn"}}};
+
+/// Returns the metrics that a test of this workload can measure, in the order of the table.
+inline std::vector<Metric> metrics_of(const std::string& workload) {
+  std::vector<Metric> metrics;
+  for (const Metric& metric : metric_table) {
+    if (metric.name.starts_with("OP"))
+      for (const std::string& operation : operations_by_workload.at(workload))
+        metrics.push_back({operation + metric.name.substr(2), metric.unit});
+    else if (metric.workloads.empty() || contains(metric.workloads, workload))
+      metrics.push_back(metric);
+  }
+  return metrics;
+}
+
+/// Prints a value with about three significant digits.
+inline std::string format_metric(double value) {
+  return value >= 100 ? fixed(value, 0) : text(std::setprecision(3), value);
+}
+
+}  // namespace eddy
