@@ -88,11 +88,10 @@ class LockstepProcess : public NodeProcess {
       std::ifstream log(file(".log"));
       for (std::string line; std::getline(log, line);)
         last_words = " Its log ends with:\n    " + abbreviate(line, 300);
-      throw UsageError(text(options_.bin, " cannot run in lockstep: ", failure.what(),
+      throw NoLockstep(text(options_.bin, " cannot run in lockstep: ", failure.what(),
                             " before it was ready.", last_words,
-                            "\nLockstep and `eddy fuzz` need a ",
-                            "program that reaches our library's Node::run(). Test any other with ",
-                            "`eddy test`, without --lockstep"));
+                            "\nA node needs our library's Node::run() for lockstep, so test any ",
+                            "other node without --lockstep"));
     }
   }
 

@@ -6,7 +6,7 @@
 
 namespace eddy {
 
-/// What the tests of a search have covered, before any shrinking.
+/// What the tests of a search have covered, not counting the tests run while shrinking.
 struct Coverage {
   std::map<Status, std::size_t> tests;
   std::map<std::string, std::size_t> tests_by_fault;
@@ -21,24 +21,30 @@ struct Coverage {
   void add(const Run& run);
 };
 
-/// A series of tests, one for each of --seeds.
+/// A series of --seeds tests with consecutive seeds, which ends at the first invalid test.
 struct Search {
-  /// Returns the test to run for the options with one of the seeds.
-  std::function<Options(Options)> vary = [](Options options) { return options; };
+  /// Returns the options for the test with this index. The seed has already been set.
+  std::function<Options(Options, int index)> vary = [](Options options, int) { return options; };
 
-  /// Called with a few words whenever the search has got further.
+  /// Receives a few words about the state of the search whenever it changes.
   std::function<void(const std::string&)> on_progress = [](const std::string&) {};
 
+  int jobs = 1;  ///< how many tests run at a time
   Coverage coverage = {};
 
-  /// Returns the first invalid run, shrunk if it is in lockstep. Otherwise returns one that
-  /// Maelstrom could not judge, or else a valid one, or else the last. Its logs are in the
-  /// directory.
+  /// Returns the run that is most worth reporting, whose logs are then in the directory. If a test
+  /// is invalid, that is the one, and in lockstep it has been shrunk.
   Run run(Options options, const std::string& directory);
 };
 
-/// The variation of `eddy fuzz`: draws the cluster, the load, the network and some of the faults
-/// from the seed. The options with a name in `given` stay as they are.
-Options draw_test(Options options, const std::set<std::string>& given);
+/// The Search::vary of `eddy fuzz`. It draws the cluster, the load, the network and a subset of the
+/// faults from the seed, but leaves alone the options that are named in `given`.
+Options draw_test(Options options, int index, const std::set<std::string>& given);
+
+/// Runs the tests 0 to `count` - 1 in up to `jobs` threads, and passes their runs to `on_result` in
+/// that order. Tests start at least `gap` apart, because starting is when nodes need the most CPU.
+/// If `on_result` returns false, the other tests are abandoned.
+void run_in_parallel(int count, int jobs, Time gap, const std::function<Run(int)>& run,
+                     const std::function<bool(Run)>& on_result);
 
 }  // namespace eddy

@@ -177,6 +177,26 @@ TEST_CASE_METHOD(Reports, "the exit status is the verdict, and each run has its 
   CHECK(std::distance(runs, {}) == 4);
 }
 
+TEST_CASE_METHOD(Reports, "each run in real time has a new seed, unless one is given") {
+  const auto command_after = [this](const std::string& options) {
+    command("test -w echo --bin /usr/bin/false " + options);
+    return to_text(from_text(read("store/eddy/latest/results.json")).at("command"));
+  };
+  CHECK(std::set{command_after(""), command_after(""), command_after("")}.size() > 1);
+  CHECK_THAT(command_after("--seed 1"), ContainsSubstring("--seed 1\""));
+  CHECK_THAT(read("out"), ContainsSubstring("real time, with seed 1\n"));
+}
+
+TEST_CASE_METHOD(Reports, "fuzzing falls back to real time, unless lockstep is demanded",
+                 "[.slow]") {
+  const std::string fuzz = text("fuzz -w unique-ids --rate 50 --time-limit 0.5 --bin /usr/bin/env");
+  const std::string node = text(" -- -i '", BUILD, "/unique_ids/naive_unique_ids'");
+  CHECK(command(fuzz + " --lockstep -- false") == 254);
+  CHECK(command(fuzz + node) == 1);
+  CHECK_THAT(read("out"),
+             ContainsSubstring("mode    real time") && ContainsSubstring("both got the id"));
+}
+
 TEST_CASE_METHOD(Reports, "the report has the verdict and both diagrams, and no script") {
   Run failed = run("broadcast/naive_broadcast", "--lockstep -w broadcast --nemesis partition");
   failed.verdict.errors.at(0).problem = "<script>";
