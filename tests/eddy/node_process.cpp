@@ -1,6 +1,7 @@
 #include "tests/eddy/node_process.hpp"
 
 #include <csignal>
+#include <filesystem>
 #include <fstream>
 
 #include "glomers/host.hpp"
@@ -16,6 +17,10 @@ Strings command_of(const Options& options) {
   return command;
 }
 
+std::string working_directory() {
+  return std::filesystem::temp_directory_path();
+}
+
 /// Any program, on the system's clock.
 class RealTimeProcess : public NodeProcess {
  public:
@@ -29,7 +34,7 @@ class RealTimeProcess : public NodeProcess {
   ~RealTimeProcess() override { loop_.unwatch(process_); }
 
   void deliver(const std::string& line) override {
-    last_input_ = line;
+    remember_input(line);
     process_.write_line(line);
   }
 
@@ -96,12 +101,12 @@ class LockstepProcess : public NodeProcess {
   }
 
   void handle(const std::string& line, Time received) {
-    last_input_ = line;
+    remember_input(line);
     step(text(uptime().count(), ' ', received.count(), ' ', line));
   }
 
   void run_timers() {
-    last_input_ = "the time, to run its timers";
+    remember_input("the time, to run its timers");
     step(std::to_string(uptime().count()));
   }
 
@@ -156,11 +161,22 @@ NodeProcess::NodeProcess(Loop& loop, const Options& options, Setup setup, String
     : loop_(loop),
       options_(options),
       setup_(std::move(setup)),
-      process_(command_of(options), std::move(extra_environment), file(".log")) {}
+      process_(
+          {command_of(options), std::move(extra_environment), working_directory(), file(".log")}) {}
+
+void NodeProcess::remember_input(const std::string& line) {
+  last_inputs_.push_back(abbreviate(line, 200));
+  if (last_inputs_.size() > (loop_.is_virtual() ? 1U : 5U)) last_inputs_.pop_front();
+}
 
 void NodeProcess::fail(const std::string& kind, const std::string& what) const {
-  throw NodeFailure(kind, setup_.id, setup_.id + ' ' + what,
-                    {"last input: " + abbreviate(last_input_, 200)});
+  Strings details;
+  for (const std::string& input : last_inputs_)
+    details.push_back((details.empty() ? "last input: " : "            ") + input);
+  if (!has_replied_to_init)
+    details.push_back(text("It had not replied to init. As in Maelstrom, its working directory is ",
+                           working_directory(), '.'));
+  throw NodeFailure(kind, setup_.id, setup_.id + ' ' + what, details);
 }
 
 }  // namespace eddy

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <memory>
 
 #include "tests/eddy/loop.hpp"
@@ -33,6 +34,8 @@ class NodeProcess {
   /// The output that no newline has followed yet.
   const std::string& partial_line() const { return process_.partial_line(); }
 
+  bool has_replied_to_init = false;
+
  protected:
   NodeProcess(Loop& loop, const Options& options, Setup setup, Strings extra_environment);
 
@@ -40,14 +43,18 @@ class NodeProcess {
     return text(setup_.directory, '/', setup_.id, extension);
   }
 
-  /// Throws NodeFailure for something that the process has done, and adds its last input.
+  /// In lockstep, a node can only fail on its latest input. In real time, we cannot know which
+  /// input it was handling, so we keep the last few.
+  void remember_input(const std::string& line);
+
+  /// Throws NodeFailure, with the last inputs as details.
   [[noreturn]] void fail(const std::string& kind, const std::string& what) const;
 
   Loop& loop_;
   const Options& options_;
   Setup setup_;
   Process process_;
-  std::string last_input_ = "none";
+  std::deque<std::string> last_inputs_;
 };
 
 }  // namespace eddy

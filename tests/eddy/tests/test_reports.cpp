@@ -138,6 +138,19 @@ TEST_CASE_METHOD(Reports, "a crash shows its signal, its last input, and the err
              ContainsSubstring("exited with status 3") && ContainsSubstring("oops"));
 }
 
+TEST_CASE_METHOD(Reports, "a node starts in the temporary directory, which an early exit names") {
+  std::ofstream(directory + "/node") << "#!/bin/sh\npwd -P >&2; echo \"[$1]\" >&2";
+  std::filesystem::permissions(directory + "/node", std::filesystem::perms::owner_all);
+  CHECK(command("test -w echo --node-count 1 --bin node --store here -- ./a") == 1);
+  const std::filesystem::path temporary = std::filesystem::temp_directory_path();
+  CHECK(read("here/latest/n0.log") == canonical(temporary).string() + "\n[./a]\n");
+  CHECK_THAT(read("out"), ContainsSubstring("working directory is " + temporary.string()));
+
+  std::ofstream(directory + "/node") << "#! /bin/nowhere -u\n";
+  CHECK(command("test -w echo --bin node") == 254);
+  CHECK_THAT(read("out"), ContainsSubstring("the interpreter /bin/nowhere,"));
+}
+
 TEST_CASE_METHOD(Reports, "a node that breaks the protocol ends the test") {
   CHECK_THAT(explain_script("echo hello; cat"), ContainsSubstring("the line: hello"));
   CHECK_THAT(explain_script(R"(echo '{"src":"n0","dest":"n7","body":{}}'; cat)"),
@@ -162,7 +175,7 @@ TEST_CASE_METHOD(Reports, "a node that does not flush its output is told so") {
 TEST_CASE_METHOD(Reports, "an interrupted test leaves no node behind") {
   // The node inherits the pipe to cat, so the command ends only once the node has.
   std::ofstream(directory + "/node") << "read init; kill $PPID; sleep 100; echo survived >&3";
-  command("test -w echo --node-count 1 --bin /bin/sh node 3>&1 | cat");
+  command("test -w echo --node-count 1 --bin /bin/sh \"$PWD/node\" 3>&1 | cat");
   CHECK(read("out").empty());
 }
 
