@@ -68,7 +68,7 @@ const char* colour_of(const Op& op) {
 /// Time runs downwards. The rows show the order of events, not the time between them.
 class Diagram {
  public:
-  explicit Diagram(const Trace& trace) : trace_(trace), lines_(trace.lines(70)) {
+  explicit Diagram(const Trace& trace) : trace_(trace), lines_(trace.lines()) {
     place_lanes();
     place_rows();
   }
@@ -82,10 +82,12 @@ class Diagram {
     for (std::size_t i = 0; i < lines_.size(); ++i) {
       const auto draw_subject = [&](const auto* subject) { return draw(*subject, rows_[i]); };
       const char* const colour = std::visit(draw_subject, lines_[i].subject);
-      const std::string& words = lines_[i].text;
       canvas_.label({left - 10, rows_[i]}, format_time(lines_[i].time), grey, "end");
-      canvas_.label({right_ + 10, rows_[i]}, words, colour);
-      width = std::max(width, right_ + 20 + character_width * static_cast<double>(words.size()));
+      double y = rows_[i];
+      for (const std::string& words : wrap(lines_[i].text)) {
+        canvas_.label({right_ + 10, std::exchange(y, y + text_height)}, words, colour);
+        width = std::max(width, right_ + 20 + character_width * static_cast<double>(words.size()));
+      }
     }
     return canvas_.to_svg({std::ceil(width), bottom_});
   }
@@ -94,7 +96,25 @@ class Diagram {
   static constexpr double left = 100;
   static constexpr double top = 40;
   static constexpr double row_height = 22;
+  static constexpr double text_height = 15;
   static constexpr double arrival_height = 8;
+  static constexpr double max_width = 1200;  ///< which fits a window of 1,280 pixels
+
+  /// Breaks a label into the lines that fit beside the lanes, after a space or a comma if possible.
+  Strings wrap(std::string label) const {
+    const auto room =
+        static_cast<std::size_t>(std::max(40.0, (max_width - right_ - 20) / character_width));
+    label.erase(0, label.find_first_not_of(' '));
+    Strings parts;
+    while (label.size() > room) {
+      std::size_t end = label.find_last_of(" ,", room - 1) + 1;
+      if (end <= room / 2) end = start_of_character(label, room);
+      parts.push_back(label.substr(0, end));
+      label.erase(0, end);
+    }
+    parts.push_back(label);
+    return parts;
+  }
 
   void place_lanes() {
     std::set<std::pair<std::size_t, std::string>> servers;  // so that n2 comes before n10
@@ -103,7 +123,7 @@ class Diagram {
       for (const std::string& id : {sent->src, sent->dest}) servers.emplace(id.size(), id);
     for (const auto& [size, id] : servers) {
       const double name_width = character_width * static_cast<double>(size) + 6;
-      const double width = servers.size() <= 5 ? 100 : name_width;
+      const double width = std::clamp(400 / static_cast<double>(servers.size()), name_width, 100.0);
       lanes_[id] = right_ + width / 2;
       right_ += width;
     }
@@ -123,7 +143,7 @@ class Diagram {
     for (const Trace::Line& line : lines_) {
       place_arrivals_until(line.time);
       rows_.push_back(bottom_ + row_height / 2);
-      bottom_ += row_height;
+      bottom_ += row_height + text_height * static_cast<double>(wrap(line.text).size() - 1);
     }
     place_arrivals_until(never);
     bottom_ += row_height / 2;
@@ -143,10 +163,11 @@ class Diagram {
     const Point from = {lanes_.at(sent.src), y};
     const double to_x = lanes_.at(sent.dest);
     if (sent.arrived_at == never) {
-      const Point end = {from.x + 0.7 * (to_x - from.x), y + arrival_height};
-      canvas_.line(from, end, red, "stroke-dasharray='4 3'");
-      canvas_.cross(end, red);
-      return red;
+      const Point end = {to_x + (from.x < to_x ? -9 : 9), y + arrival_height};
+      const char* const colour = sent.is_lost() ? red : grey;
+      canvas_.line(from, end, colour, "stroke-dasharray='4 3'");
+      if (sent.is_lost()) canvas_.cross(end, red);
+      return colour;
     }
     const char* const colour = sent.reply_source == ReplySource::newest_state ? ink : red;
     canvas_.arrow(from, {to_x, arrivals_.at(&sent)}, colour);

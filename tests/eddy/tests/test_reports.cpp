@@ -2,8 +2,10 @@
 
 #include <sys/wait.h>
 
+#include <regex>
+
+#include "tests/eddy/logs.hpp"
 #include "tests/eddy/tests/fixture.hpp"
-#include "tests/eddy/trace.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 #include "tests/testing/catch.hpp"
 
@@ -12,11 +14,13 @@ using namespace eddy;
 namespace {
 
 struct Reports : Fixture {
-  /// Explains the test of a shell script, which must fail. `greet` answers init.
-  std::string explain_script(const std::string& script) const {
-    const std::string greet =
-        R"(greet() { echo '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'; };)";
-    Options test = options("/bin/sh", "-w echo --node-count 1");
+  /// Defines a shell function that answers init.
+  const std::string greet =
+      R"(greet() { echo '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'; };)";
+
+  /// Tests a shell script as an echo node, and returns the explanation of the result.
+  std::string explain_script(const std::string& script, const std::string& more = "") const {
+    Options test = options("/bin/sh", "-w echo --node-count 1 " + more);
     test.node_arguments = {"-c", greet + script};
     return explain(run_test(test, directory));
   }
@@ -30,76 +34,78 @@ struct Reports : Fixture {
   }
 };
 
-/// A write on n0, a later read on n1, and two messages from n0 to n1 in between.
-struct Story {
-  Story() {
-    run.history = {{.f = "write", .id = 0, .node = "n0", .invoked_at = 1s, .completed_at = 2s},
-                   {.f = "read", .id = 1, .node = "n1", .invoked_at = 8s, .completed_at = 9s}};
-    run.messages = {{"n0", "n1", "old", "{}", 2, 0s},
-                    {"n0", "n2", "other", "{}", 2, 1s},
-                    {"n0", "n1", "first", "{}", 2, 3s, 4s, DeliveryStatus::delivered},
-                    {"n0", "n1", "second", "{}", 2, 4s, 5s, DeliveryStatus::delivered}};
-  }
-
-  std::string sentence() const { return summary_of(finding, run); }
-  MessageRecord& first() { return run.messages[2]; }
-
-  Run run;
-  Finding finding = {"stale", "It is stale", {0, 1}};
-};
-
 }  // namespace
 
-TEST_CASE_METHOD(Story, "the sentence says what became of the messages that matter") {
-  SECTION("nothing") {
-    CHECK(sentence() == "It is stale; no message in between was lost or overtaken.");
-    CHECK(trace_of(finding, run).messages.size() == 2);
-  }
-  SECTION("lost") {
-    run.messages[3].type = "first";
-    first().status = run.messages[3].status = DeliveryStatus::partitioned;
-    CHECK(sentence() == "It is stale; n0's 'first' to n1 was lost in a partition (like 1 more).");
-  }
-  SECTION("overtaken") {
-    first().arrived_at = 6s;
-    CHECK(sentence() == "It is stale; n0's 'first' to n1 was overtaken by a later message.");
-  }
-  SECTION("late") {
-    run.messages[3].arrived_at = 10s;
-    CHECK(sentence() == "It is stale; n0's 'second' to n1 was still in flight when #1 ended.");
-  }
-  SECTION("a message in the other direction comes second") {
-    run.messages.push_back({"n1", "n0", "ack", "{}", 2, 5s, never, DeliveryStatus::dropped});
-    CHECK(sentence() == "It is stale; n1's 'ack' to n0 was lost by the network.");
-    first().status = DeliveryStatus::dropped;
-    CHECK(sentence() == "It is stale; n0's 'first' to n1 was lost by the network.");
-    CHECK(trace_of(finding, run).messages.size() == 3);
-  }
-  SECTION("forgotten in a crash") {
-    run.faults = {{"kill", "kill n1", 6s, 7s, {}, {"n1"}}, {"kill", "kill n2", 7s, 7s, {}, {"n2"}}};
-    CHECK_THAT(sentence(), ContainsSubstring(", and n1 was killed at 6.000000 s."));
-    CHECK(trace_of(finding, run).faults.size() == 1);
-  }
-  SECTION("never sent") {
-    run.messages.resize(2);
-    CHECK(sentence() == "It is stale; their nodes sent each other nothing in between.");
-  }
+TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults that touched it") {
+  const auto check = [this](const std::string& node, const std::string& line, const char* pattern) {
+    const std::string report = explain(run(node, "--lockstep --rate 50 --time-limit 2 " + line));
+    INFO(report);
+    CHECK(std::regex_search(report, std::regex(pattern)));
+  };
+  const std::string sample = "tests/eddy/tests/sample_node";
+  const std::string naive_txn = "txn_rw_register/naive_txn_rw_register";
+  check(sample, "-w broadcast --seed 2 --nemesis duplicate value",
+        R"(; no message to n1 ever contained the value\.\n.*missing on n0 n1; present on n2)");
+  check(sample, "-w broadcast --node-count 2 --seed 2 values",
+        R"(arrived in n0's 'gossip' to n1[^]*n1 gossip \{"values":0\},[^]*'value' is missing)");
+  check("broadcast/naive_broadcast", "-w broadcast --nemesis loss",
+        "to n. was lost by the network");
+  check("broadcast/simple_broadcast", "-w broadcast --nemesis kill --strict --nemesis-interval 1",
+        "^lost.* was killed at");
+  check("broadcast/simple_broadcast", "-w broadcast --latency 100 --limits msgs<9,stable-max-ms<9",
+        R"(by type: ack \d+, gossip \d+[^]*took 2 hops[^]*OVER the limit[^]*OVER the limit)");
+  check("g_counter/naive_g_counter", "-w g-counter --latency 10",
+        R"(was stale, and n.'s write to "sum" in seq-kv overwrote n.'s value.*\n *Final reads)");
+  check(sample, "-w g-counter", "was acknowledged although its last cas had failed");
+  check(
+      sample, "-w g-counter --node-count 1",
+      R"(^warning: timeout.*\n.*'help' to lin-kv arrived, but got no reply[^]*warning: unchecked)");
+  check("kafka_log/naive_kafka_log", "-w kafka --latency 50",
+        R"(^inconsistent-offsets.*on n.\.\n\n(.*(: ok|"9").*\n){6}\n)");
+  check(
+      naive_txn, "-w txn-rw-register --consistency-models read-uncommitted --strict --latency 99",
+      R"(^disagreement.*Key (\d+) [^;\n]*\n[^]*replicate \{"write":\["w",\1,[^]*ok \[\["r",\1,\d+\]\])");
+  check(naive_txn,
+        "-w txn-rw-register --consistency-models read-committed --latency 100 --latency-dist "
+        "exponential",
+        "^G1b.* was overtaken by a later message");
 }
 
-TEST_CASE_METHOD(Story, "a long trace keeps the message that the sentence names") {
-  run.messages.resize(100, run.messages.back());
-  run.messages.back().status = DeliveryStatus::dropped;
-  const std::string trace = trace_of(finding, run).to_text(100);
-  CHECK(split(trace, "\n").size() <= 25);
-  CHECK_THAT(trace, ContainsSubstring("LOST by the network") && ContainsSubstring("more messages"));
+TEST_CASE("a log's ending has the author's frames, but no library frames or logged messages") {
+  // In this file, a blank line separates two logs, and a line to be quoted begins with +.
+  std::ifstream examples(LOGS);
+  std::string log;
+  Strings expected;
+  int count = 0;
+  for (std::string line; examples;) {
+    if (std::getline(examples, line) && !line.empty()) {
+      log += line.substr(1) + '\n';
+      if (line[0] == '+') expected.push_back(line.substr(1));
+      continue;
+    }
+    Strings ending = NodeLog(std::istringstream(std::exchange(log, ""))).ending();
+    std::erase(ending, "...");
+    CHECK(ending == std::exchange(expected, {}));
+    ++count;
+  }
+  CHECK(count == 5);
+}
+
+TEST_CASE_METHOD(Reports, "a stack trace and a busy machine are warnings", "[.slow]") {
+  std::ofstream(directory + "/node")
+      << greet << "read m; greet; read m; echo 'panic: 7' >&2; kill -STOP $PPID; sleep 6;"
+      << "kill -CONT $PPID; cat >&2";
+  command("test -w echo --node-count 1 --time-limit 1 --bin /bin/sh \"$PWD/node\"");
+  for (const char* words : {"has a stack trace.\n    panic: 7", "so busy", "must flush", "\nops "})
+    CHECK_THAT(read("out"), ContainsSubstring(words));
 }
 
 TEST_CASE_METHOD(Reports, "fuzzing finds the bug of each naive node, and shrinks it") {
   static const std::map<std::string, std::string> causes = {
-      {"unique-ids", "sent each other nothing"},
+      {"unique-ids", "both got the id"},
       {"broadcast", "was lost"},
       {"g-counter", "wrong-sum"},
-      {"kafka", "was still in flight"},
+      {"kafka", "inconsistent-offsets"},
       {"txn-rw-register", "from the middle of"}};
   const auto [workload, cause] = GENERATE(from_range(causes));
   std::string program = solution_of(workload);
@@ -113,20 +119,6 @@ TEST_CASE_METHOD(Reports, "fuzzing finds the bug of each naive node, and shrinks
   CHECK_THAT(again, ContainsSubstring("--node-count 2") || ContainsSubstring("--node-count 1"));
   REQUIRE(command(again.substr(again.find(" test "))) == 1);
   CHECK(from_text(read("store/eddy/latest/results.json")).at("findings") == found.at("findings"));
-}
-
-TEST_CASE_METHOD(Reports, "a stale reply of seq-kv is named") {
-  const Options test =
-      options("g_counter/naive_g_counter",
-              "--lockstep -w g-counter --node-count 2 --time-limit 0.001 --seeds 50");
-  CHECK_THAT(explain(Search().run(test, directory)),
-             ContainsSubstring("seq-kv's reply to n") && ContainsSubstring("was stale"));
-}
-
-TEST_CASE_METHOD(Reports, "the library's error is quoted, and lockstep's rule for the time") {
-  const Run failed = run("tests/eddy/tests/sample_node", "--lockstep -w broadcast -- values");
-  CHECK_THAT(explain(failed), ContainsSubstring("field 'value' is missing") &&
-                                  ContainsSubstring("take the time from Node"));
 }
 
 TEST_CASE_METHOD(Reports, "a crash shows its signal, its last input, and the error in its log") {
@@ -154,9 +146,15 @@ TEST_CASE_METHOD(Reports, "a node starts in the temporary directory, which an ea
 TEST_CASE_METHOD(Reports, "a node that breaks the protocol ends the test") {
   CHECK_THAT(explain_script("echo hello; cat"), ContainsSubstring("the line: hello"));
   CHECK_THAT(explain_script(R"(echo '{"src":"n0","dest":"n7","body":{}}'; cat)"),
-             ContainsSubstring("'n7', which does not exist"));
-  CHECK_THAT(explain_script("read m; greet; read m; greet; cat"),
-             ContainsSubstring("'c0', which has left") && ContainsSubstring("init_ok"));
+             ContainsSubstring("dest, 'n7', does not exist"));
+}
+
+TEST_CASE_METHOD(Reports, "a second init_ok is a warning, unless the test is strict") {
+  const std::string script =
+      GENERATE("read m; greet; greet; read m", "read m; greet; read m; greet");
+  const std::string end = R"(; echo '{"src":"n0","dest":"c1","body":{"in_reply_to":1}}'; cat >&2)";
+  CHECK_THAT(explain_script(script + end), ContainsSubstring("\nwarning: init-twice"));
+  CHECK_THAT(explain_script(script + end, "--strict"), ContainsSubstring("\ninit-twice"));
 }
 
 TEST_CASE_METHOD(Reports, "a failed cas quotes a fraction as the node wrote it") {
@@ -167,7 +165,7 @@ TEST_CASE_METHOD(Reports, "a failed cas quotes a fraction as the node wrote it")
              ContainsSubstring(R"("text":"current value 1.5 is not 0")"));
 }
 
-TEST_CASE_METHOD(Reports, "a node that does not flush its output is told so") {
+TEST_CASE_METHOD(Reports, "a node that does not flush its output is told so", "[.slow]") {
   CHECK_THAT(explain(run("echo/naive_echo", "-w echo --node-count 1")),
              ContainsSubstring("it printed no output") && ContainsSubstring("flush"));
 }
@@ -218,4 +216,10 @@ TEST_CASE_METHOD(Reports, "the report has the verdict and both diagrams, and no 
              ContainsSubstring(">invalid<") && ContainsSubstring(read("diagram.svg")) &&
                  ContainsSubstring("shaded: faults") && !ContainsSubstring("<script"));
   CHECK_THAT(read("diagram.svg"), ContainsSubstring("LOST in a partition"));
+
+  failed.messages.assign(50, {"n0", "n1", "gossip", std::string(200, 'x'), 10s});
+  for (std::size_t i = 0; i < 20; ++i) failed.messages[i].dest = text('n', i);
+  failed.verdict = {};
+  save(failed, "eddy");
+  CHECK(std::stoi(read("diagram.svg").substr(read("diagram.svg").find("width=") + 7)) <= 1200);
 }
