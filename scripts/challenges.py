@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""challenges.py: runs the parts in challenges.txt under eddy or Maelstrom. This is the body of
+"""challenges.py: runs the parts in challenges.txt under eddy or Maelstrom. It implements
 run_all.sh, whose --help describes the options.
 
-Exits with status 0 if every part passes, 1 if one fails, 2 if eddy finds one inconclusive, 254 for
-invalid arguments, and 255 if the tests cannot start.
+The exit status is 0 if every part passes, 1 if a part fails, 2 if eddy finds a part inconclusive,
+254 for invalid arguments, and 255 if the tests cannot start.
 """
 import argparse
 import collections
@@ -29,18 +29,22 @@ CHALLENGES = ROOT / "scripts/challenges.txt"
 RELEASE_URL = "https://github.com/jepsen-io/maelstrom/releases/download/v0.2.4/maelstrom.tar.bz2"
 RELEASE_SHA256 = "301ec71d6b12af0d765edb413f5cf5aa1046b5609bd4e31376a0b549548e5799"
 RELEASE_DIRECTORY = ROOT / "build/maelstrom-0.2.4"
-# By Debian package, a command that succeeds if it is installed.
+# For each Debian package that Maelstrom needs, a command that succeeds if it is installed.
 REQUIREMENTS = {"default-jre-headless": ["java", "-version"], "gnuplot-nox": ["gnuplot", "--version"],
                 "graphviz": ["dot", "-V"], "git": ["git", "--version"]}
 NODES = {"echo": "echo", "unique-ids": "unique_ids", "broadcast": "broadcast",
          "g-counter": "g_counter", "kafka": "kafka_log", "txn-rw-register": "txn_rw_register"}
 VERDICTS = {0: "valid", 1: "invalid", 2: "unknown"}  # by Maelstrom's exit status
-# In results.edn, each metric is the number after its pattern.
+# In results.edn, each metric is the number that follows its pattern.
 METRICS = {"msgs/op": r":servers\s+\{[^}]*:msgs-per-op",
            "stable-p50-ms": r":stable-latencies\s+\{[^}]*\s0\.5",
            "stable-max-ms": r":stable-latencies\s+\{[^}]*,\s+1"}
+# The fields in which Maelstrom's checkers say what is wrong.
+REASON_FIELDS = (":error :lost-count :lost :duplicated-count :duplicated :final-reads :acceptable :errors "
+                 ":bad-error-types :anomaly-types :anomalies :ok-fraction").split()
+EDN_TOKEN = re.compile(r'''"(?:\\.|[^"\\])*"|(?:#[\w.]*)?[{[(]|[}\])]|[^\s,"{}[\]()]+''')
 
-# `selectors` are the words that select the part, from the most specific: 6b-partition, 6b, 6, ...
+# `selectors` are the words that select the part, most specific first: 6b-partition, 6b, 6, ...
 Part = collections.namedtuple("Part", "name selectors node options limits")
 
 
@@ -74,7 +78,7 @@ def parse_arguments(words):
     if arguments.maelstrom is None:
         arguments.eddy = arguments.eddy or arguments.eddy_options or not shutil.which("maelstrom")
     elif arguments.eddy or arguments.eddy_options:
-        parser.error("--maelstrom cannot go with eddy's options")
+        parser.error("--maelstrom cannot be combined with eddy's options")
     if arguments.eddy and not (ROOT / "tests/eddy").exists():
         parser.error("this tree has no tests/eddy, so it needs --maelstrom")
     if arguments.maelstrom and os.path.isdir(arguments.maelstrom):
@@ -173,7 +177,7 @@ def install_requirements():
 
 
 def download(url, sha256, directory):
-    """Unpacks a release as this directory, completely or not at all."""
+    """Downloads a release and unpacks it as this directory. A failure leaves nothing behind."""
     print(f"downloading {url}", flush=True)
     directory.parent.mkdir(exist_ok=True)
     try:
@@ -195,11 +199,11 @@ def find_maelstrom(given):
     found = given or shutil.which("maelstrom")
     if not found and not RELEASE_DIRECTORY.exists():
         download(RELEASE_URL, RELEASE_SHA256, RELEASE_DIRECTORY)
-    return Path(found or RELEASE_DIRECTORY / "maelstrom").resolve()  # it looks for its jar nearby
+    return Path(found or RELEASE_DIRECTORY / "maelstrom").resolve()  # because it looks for its jar nearby
 
 
 def read_metrics(store):
-    """Returns Maelstrom's metrics, and from its history the median latency of a successful write."""
+    """Returns Maelstrom's metrics, and the median latency of the successful writes in its history."""
     results = (store / "results.edn").read_text()
     metrics = {name: float(match[1]) for name, pattern in METRICS.items()
                if (match := re.search(pattern + r"\s+([\d.E-]+)", results))}
@@ -213,8 +217,49 @@ def read_metrics(store):
     return metrics | {f"{f}-p50-ms": statistics.median(times) for f, times in latencies_ms.items()}
 
 
+def edn_fields(text):
+    """Splits a map in EDN, Clojure's data format, into the texts of its keys and values."""
+    items, depth, start = [], 0, 0
+    for token in EDN_TOKEN.finditer(text if text.startswith("{") else ""):
+        if depth == 1:
+            start = token.start()
+        depth += (token[0][-1] in "{[(") - (token[0] in "}])")
+        if depth == 1 and token.start() > 0:
+            items.append(" ".join(text[start:token.end()].split()))
+    return dict(zip(items[::2], items[1::2]))
+
+
+def checker_reasons(results):
+    """Yields the fields of results.edn that say why a checker has rejected the test."""
+    for checker, text in edn_fields(results).items():
+        fields = edn_fields(text)
+        if fields.get(":valid?", "true") == "true":
+            continue
+        for operation, counts in edn_fields(fields.get(":by-f", "")).items():
+            if edn_fields(counts)[":ok-count"] == "0" and operation != ":crash":
+                yield f"no {operation[1:]} succeeded: {counts}"
+        # The log's checker names the fields that hold its examples.
+        names = REASON_FIELDS + fields.get(":bad-error-types", "").strip("()[]").split()
+        reasons = [f"{checker[1:]} {name} {fields[name]}" for name in names
+                   if fields.get(name, "nil") not in ("nil", "0", "()", "[]", "{}")]
+        yield from reasons or ([] if ":by-f" in fields else [f"{checker[1:]} {text}"])
+
+
+def failure_reasons(directory):
+    """Returns a few lines that say why Maelstrom has failed the test in this directory."""
+    results = directory / "store/latest/results.edn"
+    reasons = list(checker_reasons(results.read_text(errors="replace")))[:4] if results.exists() else []
+    # If Maelstrom gave up, for example because a node crashed, its last exception says why.
+    output = (directory / "output.txt").read_text(errors="replace").split("Here's why:")[-1]
+    reasons += re.findall(r"^(?:java|clojure)\.[\w.]+: (.*)", output, re.MULTILINE)[:1]
+    if log := re.search(r"^And to STDERR:\n(.*?)^Full STDERR", output, re.MULTILINE | re.DOTALL):
+        reasons += log[1].strip().splitlines()[-4:]
+    reasons = (reason.replace("#jepsen.history.Op", "").split(" Before crashing")[0] for reason in reasons)
+    return [reason if len(reason) <= 160 else reason[:156] + " ..." for reason in reasons]
+
+
 def run_test(command, directory):
-    """Returns Maelstrom's exit status. Prints a dot every two seconds."""
+    """Runs Maelstrom and returns its exit status. To show progress, prints a dot every two seconds."""
     directory.mkdir()
     with open(directory / "output.txt", "w") as output:
         test = subprocess.Popen(command, cwd=directory, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
@@ -235,7 +280,7 @@ def verdict_of(part, status, store):
         texts.append(f"{name} {value:.0f}" if value >= 100 else f"{name} {value:.3g}")
         if limit := part.limits.get(name):
             is_met = value < float(limit)
-            texts[-1] += f" (< {limit})" if is_met else f" (over the limit of {limit})"
+            texts[-1] += f" (< {limit})" if is_met else f" (OVER the limit of {limit})"
             if verdict == "valid" and not is_met:
                 verdict = "over limit"
     return verdict, ", ".join(texts)
@@ -258,7 +303,8 @@ def run_maelstrom(maelstrom, parts, arguments):
         if verdict == "valid":
             passed += 1
         else:
-            rows.append(f"{'':25} details: {directory / 'output.txt'}")
+            reasons = failure_reasons(directory) if status else []
+            rows += [f"    {line}" for line in [*reasons, f"details: {directory / 'output.txt'}"]]
 
     summary = "\n".join([*rows, f"Gossip Glomers: {passed} of {len(parts)} parts pass, checked by Maelstrom\n"])
     (results / "summary.txt").write_text(summary)

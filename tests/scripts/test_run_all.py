@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Tests scripts/challenges.py, the body of run_all.sh. The build and both judges are stand-ins,
-and Maelstrom's release is a local archive."""
+"""Tests scripts/challenges.py, which implements run_all.sh. To keep the tests fast, the build, eddy
+and Maelstrom are replaced by short scripts, and Maelstrom's release is a local archive."""
 import contextlib
 import hashlib
 import io
@@ -24,11 +24,23 @@ while read -r line; do echo "$line"; done <"$suite" >>calls
 """
 MAELSTROM = """#!/bin/sh
 echo "$@"
-[ "$STATUS" != 255 ] || exit 255
+if [ "$STATUS" = 255 ]; then
+  echo "clojure.lang.ExceptionInfo: Client read timeout
+Jepsen broke. Here's why:
+clojure.lang.ExceptionInfo: Node n1 crashed with exit status 1. Before crashing, it wrote to STDOUT:
+And to STDERR:
+KeyError: 7
+Full STDERR logs are available"
+  exit 255
+fi
 mkdir -p store/latest
 cd store/latest
 echo "{:net {:all {:msgs-per-op 99.5}, :servers {:msg-count 7,
-  :msgs-per-op 1.5}}, :workload {:stable-latencies $LATENCIES}}" >results.edn
+  :msgs-per-op 1.5}}, :availability {:valid? true, :ok-fraction 1.0},
+  :stats {:valid? false, :by-f {:crash {:ok-count 0}, :read {:ok-count 0}, :add {:ok-count 1}}},
+  :workload {:worst-stale (#jepsen.history.Op{:value \\"}\\"}), :valid? false, :duplicated {},
+             :lost (8
+                    10), :stable-latencies $LATENCIES}}" >results.edn
 echo '{:index 0, :time 1000000, :type :invoke, :process 0, :f :add, :value 1}
 {:index 1, :time 3500000, :type :ok, :process 0, :f :add, :value 1}' >history.edn
 exit "$STATUS"
@@ -36,7 +48,7 @@ exit "$STATUS"
 
 
 class Fixture(unittest.TestCase):
-    """A tree whose programs append their arguments to the file `calls`."""
+    """Creates a source tree whose scripts append their arguments to the file `calls`."""
 
     def setUp(self):
         self.work = Path(tempfile.mkdtemp(suffix=" with a space")).resolve()
@@ -66,7 +78,7 @@ class Fixture(unittest.TestCase):
         return path
 
     def run_all(self, expected_status, *arguments, status=0, latencies="{0 0, 0.5 1, 0.99 2, 1 599}"):
-        """Returns the output. `status` and `latencies` are Maelstrom's."""
+        """Returns the script's output. The fake Maelstrom reports `status` and `latencies`."""
         shutil.rmtree("store", ignore_errors=True)
         Path("calls").write_text("")
         sys.argv[1:] = arguments
@@ -90,7 +102,7 @@ class OptionsTest(Fixture):
         self.assertIn("15 of 15 parts pass, checked by Maelstrom", self.run_all(0))
         for options in ["--eddy"], ["--lockstep"], ["--quick"], ["--", "--seed", "2"]:
             self.assertIn("Running under eddy", self.run_all(0, *options))
-            self.assertIn("cannot go with", self.run_all(254, "--maelstrom", *options))
+            self.assertIn("cannot be combined", self.run_all(254, "--maelstrom", *options))
 
     def test_passes_the_selected_parts_and_the_options_to_eddy(self):
         self.assertEqual(self.calls("--only=1,3d", "--simple", "--lockstep", "--quick", "--", "--seed", "2"), [
@@ -159,7 +171,12 @@ class MaelstromTest(Fixture):
         self.assertIn("1 of 2 parts", self.run_all(1, latencies="{0 0, 0.5 1, 1 600}"))
         self.assertIn("0 of 2 parts", self.run_all(1, latencies="nil"))
         for status, verdict in (1, "invalid"), (2, "unknown"), (255, "failed"):
-            self.assertRegex(self.run_all(1, status=status), f"\n3d +{verdict}.*\n +details")
+            self.assertRegex(self.run_all(1, status=status), f"\n3d +{verdict}.*\n(    .*\n)*    details")
+
+    def test_says_why_a_part_has_failed(self):
+        self.assertIn("\n    no read succeeded: {:ok-count 0}\n    workload :lost (8 10)\n    details",
+                      self.run_all(1, status=1))
+        self.assertIn("\n    Node n1 crashed with exit status 1.\n    KeyError: 7\n", self.run_all(1, status=255))
 
     def test_prefers_a_given_maelstrom_then_the_path_then_an_earlier_download(self):
         self.assertIn("downloading", self.run_all(0))
