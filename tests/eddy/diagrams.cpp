@@ -1,6 +1,5 @@
-#include "tests/eddy/diagrams.hpp"
 
-#include <cmath>
+#include "tests/eddy/trace.hpp"
 
 namespace eddy {
 namespace {
@@ -256,14 +255,7 @@ std::string draw_latencies(const Run& run) {
 
 std::string escape_markup(const std::string& plain) {
   std::string escaped;
-  for (const char c : plain) {
-    if (c == '&')
-      escaped += "&amp;";
-    else if (c == '<')
-      escaped += "&lt;";
-    else
-      escaped += c;
-  }
+  for (const char c : plain) escaped += c == '&' ? "&amp;" : c == '<' ? "&lt;" : std::string(1, c);
   return escaped;
 }
 

@@ -1,6 +1,12 @@
-#include "tests/eddy/evidence.hpp"
+// Collects the part of a run that explains a finding.
+//
+// Most bugs have nothing to do with the network, and eddy cannot know why a node sent a message, so
+// it never guesses a cause. Instead it follows the finding's value or key through the messages, and
+// reports what it sees. It blames the network or a service only for what eddy did to those
+// messages.
 
 #include "tests/eddy/data_flow.hpp"
+#include "tests/eddy/trace.hpp"
 
 namespace eddy {
 namespace {

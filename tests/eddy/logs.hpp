@@ -4,7 +4,6 @@
 // and a stack trace is often mostly library code, so the last few lines rarely help. We skip both.
 
 #include <cctype>
-#include <set>
 
 #include "tests/eddy/basics.hpp"
 

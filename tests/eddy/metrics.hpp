@@ -2,8 +2,6 @@
 
 // The table of metrics, from which reports, --help and the check of --limits take names and units.
 
-#include <map>
-
 #include "tests/eddy/basics.hpp"
 
 namespace eddy {

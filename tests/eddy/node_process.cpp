@@ -1,10 +1,9 @@
 #include "tests/eddy/node_process.hpp"
 
 #include <csignal>
-#include <filesystem>
-#include <fstream>
 
 #include "glomers/host.hpp"
+#include "tests/eddy/logs.hpp"
 
 namespace eddy {
 namespace {
@@ -15,10 +14,6 @@ Strings command_of(const Options& options) {
   Strings command = options.node_arguments;
   command.insert(command.begin(), options.bin);
   return command;
-}
-
-std::string working_directory() {
-  return std::filesystem::temp_directory_path();
 }
 
 /// Any program, on the system's clock.
@@ -89,12 +84,10 @@ class LockstepProcess : public NodeProcess {
       if (!after_mark(lockstep::ready, line))
         fail("protocol", "printed '" + abbreviate(line) + "'");
     } catch (const NodeFailure& failure) {
-      std::string last_words;
-      std::ifstream log(file(".log"));
-      for (std::string line; std::getline(log, line);)
-        last_words = " Its log ends with:\n    " + abbreviate(line, 300);
+      const Strings log = NodeLog(std::ifstream(file(".log"))).ending();
       throw NoLockstep(text(options_.bin, " cannot run in lockstep: ", failure.what(),
-                            " before it was ready.", last_words,
+                            " before it was ready.",
+                            log.empty() ? "" : " Its log ends with: " + log.back(),
                             "\nA node needs our library's Node::run() for lockstep, so test any ",
                             "other node without --lockstep"));
     }
@@ -162,7 +155,7 @@ NodeProcess::NodeProcess(Loop& loop, const Options& options, Setup setup, String
       options_(options),
       setup_(std::move(setup)),
       process_(
-          {command_of(options), std::move(extra_environment), working_directory(), file(".log")}) {}
+          {command_of(options), std::move(extra_environment), working_directory_, file(".log")}) {}
 
 void NodeProcess::remember_input(const std::string& line) {
   last_inputs_.push_back(abbreviate(line, 200));
@@ -175,7 +168,7 @@ void NodeProcess::fail(const std::string& kind, const std::string& what) const {
     details.push_back((details.empty() ? "last input: " : "            ") + input);
   if (!has_replied_to_init)
     details.push_back(text("It had not replied to init. As in Maelstrom, its working directory is ",
-                           working_directory(), '.'));
+                           working_directory_, '.'));
   throw NodeFailure(kind, setup_.id, setup_.id + ' ' + what, details);
 }
 

@@ -1,8 +1,5 @@
 #pragma once
 
-#include <deque>
-#include <memory>
-
 #include "tests/eddy/loop.hpp"
 #include "tests/eddy/options.hpp"
 #include "tests/eddy/verdict.hpp"
@@ -53,6 +50,7 @@ class NodeProcess {
   Loop& loop_;
   const Options& options_;
   Setup setup_;
+  const std::string working_directory_ = std::filesystem::temp_directory_path();
   Process process_;
   std::deque<std::string> last_inputs_;
 };

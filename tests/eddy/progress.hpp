@@ -5,7 +5,6 @@
 #include <condition_variable>
 #include <iostream>
 #include <mutex>
-#include <thread>
 
 #include "tests/eddy/basics.hpp"
 

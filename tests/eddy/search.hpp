@@ -1,7 +1,5 @@
 #pragma once
 
-#include <functional>
-
 #include "tests/eddy/run.hpp"
 
 namespace eddy {
@@ -10,10 +8,7 @@ namespace eddy {
 struct Coverage {
   std::map<Status, std::size_t> tests;
   std::map<std::string, std::size_t> tests_by_fault;
-  std::set<double> node_counts;
-  std::set<double> client_counts;
-  std::set<double> rates;
-  std::set<double> latencies_ms;
+  std::map<std::string, std::set<double>> configs;  ///< the values of each option, by its unit
   std::size_t ops = 0;
   std::size_t messages = 0;
   Time duration{0};
@@ -29,7 +24,6 @@ struct Search {
   /// Receives a few words about the state of the search whenever it changes.
   std::function<void(const std::string&)> on_progress = [](const std::string&) {};
 
-  int jobs = 1;  ///< how many tests run at a time
   Coverage coverage = {};
 
   /// Returns the run that is most worth reporting, whose logs are then in the directory. If a test

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <variant>
+
 #include "tests/eddy/run.hpp"
 
 namespace eddy {
@@ -28,6 +30,14 @@ struct Trace {
   std::string to_text() const;
 };
 
+struct Evidence {
+  std::string summary;  ///< one sentence with the finding's problem and the main observations
+  Strings details;      ///< the finding's own details, followed by further observations
+  Trace trace;          ///< at most 25 lines
+};
+
+Evidence evidence_for(const Finding& finding, const Run& run);  // in evidence.cpp
+
 /// Returns a few operations and messages from the middle of a run.
 Trace sample_of(const Run& run);
 
@@ -38,5 +48,15 @@ std::string cause_of_loss(const MessageRecord& sent);
 
 /// Prints a time with microseconds, as in "0.100250 s".
 std::string format_time(Time time);
+
+// diagrams.cpp draws these SVG documents.
+
+/// Draws a Lamport diagram, with a lane for each server and a row for each line of the trace.
+std::string draw_trace(const Trace& trace);
+
+/// Plots the latency of each operation over time, with the faults shaded.
+std::string draw_latencies(const Run& run);
+
+std::string escape_markup(const std::string& plain);
 
 }  // namespace eddy

@@ -59,7 +59,7 @@ struct BoxingParser {
 };
 
 void print(const Json& json, std::string& out) {
-  if (is_boxed_number(json)) {
+  if (json.is_binary()) {
     out.append(json.get_binary().begin(), json.get_binary().end());
   } else if (json.is_number_integer()) {
     out += std::to_string(json.get<std::int64_t>());  // which is far faster than dump()

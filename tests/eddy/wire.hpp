@@ -19,10 +19,6 @@ Json from_text(std::string_view text);
 /// Prints the value on one line. Use this instead of Json::dump(), which cannot print a box.
 std::string to_text(const Json& json);
 
-inline bool is_boxed_number(const Json& json) {
-  return json.is_binary();
-}
-
 /// Parses a line of a node's output. Throws std::invalid_argument with a phrase that describes the
 /// line, such as "an empty line".
 Message from_line(std::string_view line);

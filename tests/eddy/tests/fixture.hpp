@@ -2,10 +2,8 @@
 
 #include <unistd.h>
 
-#include <filesystem>
-#include <fstream>
-
 #include "tests/eddy/report.hpp"
+#include "tests/eddy/search.hpp"
 
 namespace eddy {
 

@@ -188,6 +188,17 @@ TEST_CASE_METHOD(Reports, "the exit status is the verdict, and each run has its 
   CHECK(std::distance(runs, {}) == 4);
 }
 
+TEST_CASE_METHOD(Reports, "a suite has a part on each line, which the command line overrides") {
+  std::ofstream(directory + "/suite") << R"(# A comment
+1 Echo | -w echo --time-limit 20 | ops<2 msgs<1
+2 Ids  | -w unique-ids --bin "tests/eddy/tests/sample_node" --node-count 1 -- "a | \"b\"")";
+  CHECK(command("suite suite --lockstep --time-limit 5") == 1);
+  CHECK_THAT(read("out"), ContainsSubstring("(< 1), ops ") &&
+                              ContainsSubstring("limit of 2)\n2 ") &&
+                              ContainsSubstring("--time-limit 5 ") && ContainsSubstring("1 of 2"));
+  CHECK_THAT(read("store/eddy/latest/2/results.json"), ContainsSubstring(R"(-- 'a | \"b\"')"));
+}
+
 TEST_CASE_METHOD(Reports, "each run in real time has a new seed, unless one is given") {
   const auto command_after = [this](const std::string& options) {
     command("test -w echo --bin /usr/bin/false " + options);
