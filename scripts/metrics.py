@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""metrics.py: rewrites the tables of metrics on the challenges' pages, from tests in eddy's virtual
-time. With --check, it changes nothing, and fails if a metric is more than 10 % off."""
+"""metrics.py: keeps the tables of metrics in the challenges' READMEs up to date, by measuring the nodes
+in eddy's virtual time. With --check, it changes nothing, but fails if a metric is more than 10 % off."""
 import argparse
 import collections
 import json
@@ -13,12 +13,12 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 TOLERANCE = 0.1
-# On a page, the table follows this line.
+# In each README, the table follows this line.
 MARKER = "<!-- scripts/metrics.py writes this table. -->\n"
-HEADINGS = {"msgs/op": "Messages/op", "bytes/op": "Bytes/op", "stable-p50-ms": "Median (ms)", "stable-max-ms": "Maximum (ms)",
-            "send-p50-ms": "Median send (ms)", "lag-ms": "Lag (ms)"}
+HEADINGS = {"msgs/op": "Messages/op", "bytes/op": "Bytes/op", "stable-p50-ms": "Median (ms)",
+            "stable-max-ms": "Maximum (ms)", "send-p50-ms": "Median send (ms)", "lag-ms": "Lag (ms)"}
 
-# Each row has a label, a program, and further options for eddy.
+# Each row has a label, a binary and further options for eddy.
 Table = collections.namedtuple("Table", "options metrics rows")
 TABLES = {
     "broadcast": Table(
@@ -53,7 +53,7 @@ TABLES = {
 def measure(eddy, program, options):
     """Returns the metrics of one test, by name."""
     with tempfile.TemporaryDirectory() as store:
-        test = subprocess.run([eddy, "test", "--lockstep", "--time-limit", "20", "--store", store,
+        test = subprocess.run([eddy, "test", "--lockstep", "--seed", "1", "--time-limit", "20", "--store", store,
                                "--bin", program, *options.split()], capture_output=True, text=True)
         if test.returncode:
             sys.exit(f"{test.stdout}{test.stderr}metrics: {program.name} does not pass with {options}")
@@ -86,8 +86,8 @@ def tables_agree(shown, measured):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--check", action="store_true", help="only compare the pages with the measurements")
-    parser.add_argument("--build", type=Path, help="use the programs in this directory, and build nothing")
+    parser.add_argument("--check", action="store_true", help="only compare the READMEs with the measurements")
+    parser.add_argument("--build", type=Path, help="use the binaries in this directory instead of building")
     arguments = parser.parse_args()
     programs = [row[1] for table in TABLES.values() for row in table.rows]
     if not arguments.build and subprocess.run([ROOT / "scripts/build.sh", "eddy", *programs]).returncode:
@@ -95,17 +95,17 @@ def main():
 
     stale = []
     for challenge, table in TABLES.items():
-        page = ROOT / challenge / "README.md"
-        before, marker, rest = page.read_text().partition(MARKER)
+        readme = ROOT / challenge / "README.md"
+        before, marker, rest = readme.read_text().partition(MARKER)
         if not marker:
-            sys.exit(f"metrics: {page} lacks the line {MARKER}")
+            sys.exit(f"metrics: {readme} is missing the line {MARKER}")
         shown = re.match(r"(\|.*\n)*", rest)[0]
         measured = measure_table((arguments.build or ROOT / "build").resolve(), challenge, table)
         if not arguments.check:
-            page.write_text(before + marker + measured + rest.removeprefix(shown))
-            print(page, measured, sep="\n")
+            readme.write_text(before + marker + measured + rest.removeprefix(shown))
+            print(readme, measured, sep="\n")
         elif not tables_agree(shown, measured):
-            stale.append(f"{page} shows\n{shown}but eddy measures\n{measured}\n")
+            stale.append(f"{readme} shows\n{shown}but eddy measures\n{measured}\n")
     if stale:
         sys.exit("".join(stale) + "If that is intended, run scripts/metrics.py, and read the text around the tables.")
 

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
-"""test_commands.py [BUILD]: runs the ```sh blocks of the READMEs, with the programs of this build directory.
+"""test_commands.py [BUILD]: checks that the commands in the READMEs work, by running each ```sh block
+with the binaries in this build directory.
 
-A block must succeed, or end with status 1 after the comment <!-- fails -->. Its output must contain each line
-of the next ```text block, except "...". Commands that build, take minutes or need Maelstrom are left out.
+A block must succeed, unless it follows the comment <!-- fails -->, in which case it must exit with status 1.
+Its output must contain each line of the next ```text block, except "...". We skip the commands that build,
+take minutes or need Maelstrom.
 """
 import os
 import pathlib

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""test_guide.py ROOT: checks that the C++ in the library guide and on the engines' pages is quoted
-from programs that the tests run. A blank line in a block may stand for omitted code."""
+"""test_guide.py ROOT: keeps the C++ examples in the libraries' documents from going stale, by checking
+that they are quoted from programs that the tests run. A blank line in an example may stand for omitted code."""
 import pathlib
 import re
 import sys
@@ -14,8 +14,8 @@ def without_spaces(code):
 
 programs = [without_spaces(path.read_text()) for path in root.glob("tests/examples/**/*.?pp")]
 names = "common/README.md", "broadcast/CAUSAL_BROADCAST.md", "kafka_log/SHARED_LOG.md"
-pages = "".join((root / name).read_text() for name in names)
-blocks = re.findall(r"^```cpp\n(.*?)^```", pages, re.MULTILINE | re.DOTALL)
+documents = "".join((root / name).read_text() for name in names)
+blocks = re.findall(r"^```cpp\n(.*?)^```", documents, re.MULTILINE | re.DOTALL)
 assert len(blocks) > 5
 unknown = [block for block in blocks
            if not any(all(without_spaces(part) in program for part in block.split("\n\n")) for program in programs)]

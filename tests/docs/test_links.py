@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""test_links.py ROOT: checks that links in the documents lead to files and headings that exist, and so do paths
-such as `directory/file` in ARCHITECTURE.md and CONTRIBUTING.md."""
+"""test_links.py ROOT: checks that every link in the documents leads to a file and a heading that exist.
+In ARCHITECTURE.md and CONTRIBUTING.md, it also checks paths such as `directory/file`."""
 import pathlib
 import re
 import sys
@@ -23,7 +23,7 @@ def is_dead(document, link):
     return not target.exists() or (anchor and anchor not in anchors_of(target))
 
 
-# Other tests and builds create and delete directories meanwhile, so this must not enter them.
+# Other tests may be creating and deleting files in build/ and store/, so we stay out of those.
 sources = [path for path in root.iterdir() if not path.name.startswith(("build", "store", "."))]
 documents = [*root.glob("*.md"), *(document for path in sources for document in path.glob("**/*.md"))]
 assert len(documents) > 5

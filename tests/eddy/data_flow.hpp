@@ -50,7 +50,7 @@ inline std::vector<Exchange> exchanges_of(const Run& run) {
   for (const MessageRecord& sent : run.messages) {
     const auto request = requests.find({sent.dest, sent.src, sent.in_reply_to});
     if (request != requests.end()) exchanges.push_back({request->second, &sent});
-    if (sent.is_request() || is_service(sent.dest))  // which also answers a request without an id
+    if (sent.is_request() || is_service(sent.dest))  // a service replies even without a msg_id
       requests[{sent.src, sent.dest, sent.is_request() ? sent.msg_id : "null"}] = &sent;
   }
   return exchanges;
@@ -79,8 +79,8 @@ struct Spread {
   }
 
   std::map<std::string, Time> known_since;
-  std::map<std::string, Messages> paths;  ///< by which the data first reached each server
-  Messages undelivered;                   ///< to servers that the data never reached
+  std::map<std::string, Messages> paths;  ///< the messages that first reached each server
+  Messages undelivered;                   ///< the copies for servers that it never reached
 };
 
 /// A lost update: a write to a service whose sender had not seen the value that it replaced.
@@ -88,7 +88,7 @@ struct BlindWrite {
   const MessageRecord* write;
   const MessageRecord* overwritten;
   const MessageRecord* last_read;  ///< the reply to the sender's last read of the key, or null
-  std::string key;                 ///< with its service
+  std::string key;                 ///< the key and its service, as in "sum" in lin-kv
 };
 
 inline std::vector<BlindWrite> blind_writes_of(const std::vector<Exchange>& exchanges) {

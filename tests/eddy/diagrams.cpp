@@ -11,7 +11,7 @@ constexpr const char* blue = "#0969da";
 constexpr const char* red = "#cf222e";
 constexpr const char* amber = "#bf8700";
 
-constexpr double character_width = 7.3;  ///< of the font, in pixels like all lengths
+constexpr double character_width = 7.3;  ///< all lengths are in pixels
 
 struct Point {
   double x;
@@ -64,7 +64,7 @@ const char* colour_of(const Op& op) {
   return op.outcome == Outcome::fail ? red : amber;
 }
 
-/// Time runs downwards. The rows show the order of events, not the time between them.
+/// A Lamport diagram. Time runs downwards, but the rows only show the order of events.
 class Diagram {
  public:
   explicit Diagram(const Trace& trace) : trace_(trace), lines_(trace.lines()) {
@@ -128,7 +128,7 @@ class Diagram {
     }
   }
 
-  /// Each arrival has a low row of its own, so that arrows cross if messages were reordered.
+  /// Each arrival gets its own narrow row, so that arrows cross if messages were reordered.
   void place_rows() {
     std::multimap<Time, const MessageRecord*> waiting;
     for (const MessageRecord* sent : trace_.messages)
@@ -148,7 +148,7 @@ class Diagram {
     bottom_ += row_height / 2;
   }
 
-  // Each of these draws what a line is about, and returns the colour of its text.
+  // These overloads draw the subject of a line, and return the colour for its label.
 
   const char* draw(const Op& op, double y) {
     const double x = lanes_.at(op.node);
@@ -184,10 +184,10 @@ class Diagram {
   const Trace& trace_;
   const std::vector<Trace::Line> lines_;
   Canvas canvas_;
-  std::map<std::string, double> lanes_;              ///< x, by server
-  std::vector<double> rows_;                         ///< y, by line
-  std::map<const MessageRecord*, double> arrivals_;  ///< y
-  std::map<const Op*, double> invocations_;          ///< y
+  std::map<std::string, double> lanes_;              ///< the x coordinate of each server
+  std::vector<double> rows_;                         ///< the y coordinate of each line
+  std::map<const MessageRecord*, double> arrivals_;  ///< y coordinates
+  std::map<const Op*, double> invocations_;          ///< y coordinates
   double right_ = left;
   double bottom_ = top - row_height / 2;
 };
@@ -209,7 +209,7 @@ std::string draw_trace(const Trace& trace) {
 std::string draw_latencies(const Run& run) {
   constexpr Point top_left = {80, 30};
   constexpr Point bottom_right = {900, 270};
-  constexpr int min_exponent = -2;  // of the latency in ms
+  constexpr int min_exponent = -2;  // the axis shows powers of ten, in ms
   constexpr int max_exponent = 4;
 
   Time end = 1ms;

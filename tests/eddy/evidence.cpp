@@ -2,8 +2,7 @@
 //
 // Most bugs have nothing to do with the network, and eddy cannot know why a node sent a message, so
 // it never guesses a cause. Instead it follows the finding's value or key through the messages, and
-// reports what it sees. It blames the network or a service only for what eddy did to those
-// messages.
+// reports what it sees. It blames the network or a service only for what eddy did to them.
 
 #include "tests/eddy/data_flow.hpp"
 #include "tests/eddy/trace.hpp"
@@ -24,7 +23,7 @@ std::string name_of(const MessageRecord& sent) {
 /// Returns the messages that arrived after a later message on the same link.
 std::set<const MessageRecord*> overtaken_among(const Messages& messages) {
   std::set<const MessageRecord*> overtaken;
-  std::map<std::pair<std::string, std::string>, Time> first_arrivals;  // of the later ones, by link
+  std::map<std::pair<std::string, std::string>, Time> first_arrivals;  // by link
   for (auto sent = messages.rbegin(); sent != messages.rend(); ++sent) {
     Time& first = first_arrivals.try_emplace({(*sent)->src, (*sent)->dest}, never).first->second;
     if (first < (*sent)->arrived_at && (*sent)->arrived_at != never) overtaken.insert(*sent);
@@ -81,8 +80,6 @@ class Investigation {
   }
 
  private:
-  // What the trace shows, most important first.
-
   void show(const Op& op) {
     if (ops_.size() < max_ops && !contains(ops_, &op)) ops_.push_back(&op);
   }
@@ -118,8 +115,6 @@ class Investigation {
       return sent.src == op.node && is_service(sent.dest) && op.spans(sent.sent_at);
     }));
   }
-
-  // What eddy has done.
 
   /// Names and shows the first fault among the messages. Returns false if they had none.
   bool blame(const Messages& suspects) {
@@ -244,7 +239,7 @@ class Investigation {
     show(last);
   }
 
-  /// A node may well write its own total blindly, but not if it computes the total from a read.
+  /// Writing one's own total blindly is normal, so that only counts if the node also reads the key.
   bool show_lost_update() {
     const std::vector<BlindWrite> writes = blind_writes_of(exchanges_);
     if (writes.empty()) return false;
@@ -319,8 +314,6 @@ class Investigation {
     show(copies);
   }
 
-  // Everything else.
-
   /// Whether the message could have affected an operation, or carried data from one to another.
   bool could_matter(const MessageRecord& sent) const {
     const bool is_one_node = std::ranges::count(ops_, ops_[0]->node, &Op::node) == std::ssize(ops_);
@@ -381,7 +374,7 @@ class Investigation {
   const std::vector<Exchange> exchanges_ = exchanges_of(run_);
   Ops ops_;
   Messages messages_;
-  Strings clauses_;  ///< that continue the finding's sentence
+  Strings clauses_;  ///< these continue the finding's sentence
   Strings details_;
 };
 

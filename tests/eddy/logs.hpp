@@ -1,7 +1,7 @@
 #pragma once
 
-// Picks the lines of a node's stderr log that may explain a failure. Many nodes log every message,
-// and a stack trace is often mostly library code, so the last few lines rarely help. We skip both.
+// Picks the lines of a node's stderr log that may explain a failure. The last few lines rarely
+// help, because many nodes log every message, and stack traces are mostly library code.
 
 #include <cctype>
 
@@ -65,11 +65,17 @@ class NodeLog {
   }
 
   static bool is_library_frame(const std::string& line) {
-    return is_frame(line) &&
-           has_any(line, {"/lib/python", "<frozen ", "/pkg/mod/", "/vendor/", "/src/runtime/",
-                          "/src/internal/runtime/", "/sync/", "/src/reflect/", "/src/encoding/",
-                          "/rustc/", "/.cargo/", "node:", "node_modules", "at java.", "/gems/",
-                          "/include/c++/", "sanitizer", ".so", "sysdeps/"});
+    return is_frame(line) && has_any(line, {"/lib/python",   "<frozen ",
+                                            "/pkg/mod/",     "/vendor/",
+                                            "/src/runtime/", "/src/internal/runtime/",
+                                            "/src/sync/",    "/internal/sync/",
+                                            "/src/reflect/", "/src/encoding/",
+                                            "/rustc/",       "/.cargo/",
+                                            "(node:",        "at node:",
+                                            "node_modules",  "at java.",
+                                            "/gems/",        "/include/c++/",
+                                            "sanitizer",     ".so.",
+                                            ".so+",          "sysdeps/"});
   }
 
   /// Whether the line merely records a message, unlike "No handler for {...}".
@@ -102,7 +108,7 @@ class NodeLog {
     }
     after_traces_ = last + 1;
     std::vector<std::size_t> trace;
-    bool is_in_library = false;  // which includes the source code that Python prints below a frame
+    bool is_in_library = false;  // a frame includes the source lines that Python prints
     for (std::size_t i = first; i <= last; ++i) {
       if (is_frame(lines_[i]) || !is_indented(lines_[i]))
         is_in_library = is_library_frame(lines_[i]);
@@ -132,8 +138,8 @@ class NodeLog {
     return excerpt;
   }
 
-  Strings lines_;                   ///< without blank and routine lines
-  std::set<std::string> prefixes_;  ///< of the lines that have quoted a message
+  Strings lines_;                   ///< the log without blank or routine lines
+  std::set<std::string> prefixes_;  ///< the texts that have introduced a message
   bool is_in_message_ = false;      ///< whether a routine message continues on the next line
   std::vector<LineNumbers> traces_;
   std::size_t after_traces_ = 0;

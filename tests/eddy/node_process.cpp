@@ -16,7 +16,7 @@ Strings command_of(const Options& options) {
   return command;
 }
 
-/// Any program, on the system's clock.
+/// Runs any binary on the system's clock.
 class RealTimeProcess : public NodeProcess {
  public:
   RealTimeProcess(Loop& loop, const Options& options, Setup setup)
@@ -37,7 +37,7 @@ class RealTimeProcess : public NodeProcess {
   void resume() override { process_.signal(SIGCONT); }
 };
 
-/// A program on the node library, which takes one step at a time: see glomers/host.hpp.
+/// Runs a node that is built on our library, one step at a time. glomers/host.hpp has the protocol.
 class LockstepProcess : public NodeProcess {
  public:
   LockstepProcess(Loop& loop, const Options& options, Setup setup)
@@ -67,7 +67,7 @@ class LockstepProcess : public NodeProcess {
   }
 
  private:
-  static constexpr auto max_step_time = 10s;  ///< of real time
+  static constexpr auto max_step_time = 10s;  ///< in real time
 
   /// Returns the rest of the line if it begins with the mark and this word.
   static std::optional<std::string> after_mark(std::string_view word, const std::string& line) {
@@ -137,10 +137,10 @@ class LockstepProcess : public NodeProcess {
   }
 
   const Time started_at_;
-  std::ofstream replay_file_;  ///< a copy of the input, with which a debugger can repeat this life
+  std::ofstream replay_file_;  ///< a copy of the input, for replay in a debugger
   TimerId wake_up_timer_;
   std::optional<Time> paused_at_;
-  Strings waiting_;  ///< for the end of the pause
+  Strings waiting_;  ///< the input that has arrived during a pause
 };
 
 }  // namespace

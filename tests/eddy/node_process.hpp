@@ -6,20 +6,20 @@
 
 namespace eddy {
 
-/// One life of a node's process, which ends with this object. If the process exits or hangs,
-/// NodeFailure is thrown, from these methods or from the loop.
+/// One incarnation of a node, whose process is killed when this object is destroyed. If the process
+/// exits or hangs, these methods or the loop throw NodeFailure.
 class NodeProcess {
  public:
   struct Setup {
     std::string id;
-    std::string directory;  ///< for ID.log, and in virtual time ID.replay
+    std::string directory;  ///< receives ID.log, and in lockstep ID.replay
     std::function<void(const std::string& line)> on_output;
-    Random random;    ///< used only in virtual time
-    Time wall_clock;  ///< at the start, in virtual time
+    Random random;    ///< only used in lockstep
+    Time wall_clock;  ///< the node's initial time of day, in lockstep
   };
 
-  /// Starts the program in lockstep if the loop is virtual, and else as Maelstrom does. Throws
-  /// UsageError if the program cannot run in that way.
+  /// Starts the node in lockstep if the loop is virtual, and otherwise as Maelstrom does. Throws
+  /// UsageError if the binary cannot run in that way.
   static std::unique_ptr<NodeProcess> start(Loop& loop, const Options& options, Setup setup);
 
   virtual ~NodeProcess() = default;
@@ -28,7 +28,6 @@ class NodeProcess {
   virtual void pause() = 0;
   virtual void resume() = 0;
 
-  /// The output that no newline has followed yet.
   const std::string& partial_line() const { return process_.partial_line(); }
 
   bool has_replied_to_init = false;

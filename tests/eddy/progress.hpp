@@ -10,8 +10,8 @@
 
 namespace eddy {
 
-/// Shows on standard error what eddy is doing, once that has taken two seconds. A terminal has one
-/// line that is overwritten, and anything else gets a new line every ten seconds.
+/// Shows on stderr what eddy is doing, once it has been busy for two seconds. On a terminal, the
+/// line is updated in place. Otherwise a new line appears every ten seconds.
 class Progress {
  public:
   explicit Progress(std::string status) : status_(std::move(status)), thread_([this] { show(); }) {}

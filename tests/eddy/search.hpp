@@ -26,8 +26,8 @@ struct Search {
 
   Coverage coverage = {};
 
-  /// Returns the run that is most worth reporting, whose logs are then in the directory. If a test
-  /// is invalid, that is the one, and in lockstep it has been shrunk.
+  /// Returns the run that most deserves a report, whose logs are then in the directory. If a test
+  /// has failed, its run is returned, and in lockstep it has been shrunk.
   Run run(Options options, const std::string& directory);
 };
 

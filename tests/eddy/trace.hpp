@@ -12,20 +12,20 @@ struct Trace {
     Time time;
     std::string text;
     std::variant<const Op*, const MessageRecord*, const Fault*> subject;
-    std::string arrival = {};  ///< continues a message's text where there is no arrow to show it
+    std::string arrival = {};  ///< follows a message's text, except in a diagram
   };
 
   Ops ops;
   Messages messages;
   std::vector<const Fault*> faults;
-  std::size_t omitted_messages = 0;  ///< that would have made the trace too long
-  Json key = nullptr;                ///< if set, operations on many keys show only this one
-  bool is_verbatim = false;          ///< whether to keep the messages' ids, and long values
+  std::size_t omitted_messages = 0;  ///< messages that did not fit
+  Json key = nullptr;                ///< if set, an operation on many keys shows only this key
+  bool is_verbatim = false;          ///< whether to keep message ids and long values
 
   /// Adds the faults that were in force during the messages or the operations, in that order.
   void add_faults(const Run& run);
 
-  /// Returns the lines in order of time. An operation has one for its start and one for its end.
+  /// Returns the lines in order of time. Each operation has a line for its start and its end.
   std::vector<Line> lines() const;
   std::string to_text() const;
 };

@@ -62,7 +62,7 @@ void print(const Json& json, std::string& out) {
   if (json.is_binary()) {
     out.append(json.get_binary().begin(), json.get_binary().end());
   } else if (json.is_number_integer()) {
-    out += std::to_string(json.get<std::int64_t>());  // which is far faster than dump()
+    out += std::to_string(json.get<std::int64_t>());  // this is much faster than dump()
   } else if (!json.is_structured()) {
     out += glomers::to_text(json);
   } else {

@@ -159,7 +159,8 @@ class MaelstromTest(Fixture):
 
     def test_prints_the_metrics_in_the_order_of_the_challenges(self):
         output = self.run_all(0)
-        self.assertIn("msgs/op 1.5 (< 30), stable-p50-ms 1 (< 400), stable-max-ms 599 (< 600), add-p50-ms 2.5\n3e ", output)
+        self.assertIn("msgs/op 1.5 (< 30), stable-p50-ms 1 (< 400), stable-max-ms 599 (< 600), add-p50-ms 2.5\n3e ",
+                      output)
         self.assertIn("2 of 2 parts pass, checked by Maelstrom", output)
 
     def test_runs_a_shared_test_once_with_the_arguments_of_the_node(self):

@@ -7,12 +7,12 @@
 
 namespace eddy {
 
-/// Runs whole tests, with real processes, in a directory of its own.
+/// Runs whole tests, with real processes, in a temporary directory.
 struct Fixture {
   Fixture() { std::filesystem::create_directories(directory); }
   ~Fixture() { std::filesystem::remove_all(directory); }
 
-  /// The program is in the build directory, unless its path is absolute.
+  /// A relative path to the program starts from the build directory.
   static Options options(const std::string& program, const std::string& line) {
     Options options;
     parse_options(split(line, " "), options);
@@ -24,7 +24,7 @@ struct Fixture {
     return run_test(options(program, line), directory);
   }
 
-  /// The kind of the first error, or else the status.
+  /// Returns the kind of the first error, or the status if there is no error.
   static std::string outcome(const Run& run) {
     const Verdict& verdict = run.verdict;
     return verdict.errors.empty() ? name_of(verdict.status()) : verdict.errors.front().kind;

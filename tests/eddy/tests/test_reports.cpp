@@ -1,4 +1,4 @@
-// What eddy says about a failure, and the files that it saves.
+// Tests what eddy says about a run, and the files that it saves.
 
 #include <sys/wait.h>
 
@@ -25,7 +25,7 @@ struct Reports : Fixture {
     return explain(run_test(test, directory));
   }
 
-  /// Runs the program eddy, and returns its exit status. Its output is in the file `out`.
+  /// Runs eddy's binary and returns its exit status. The output goes to the file `out`.
   int command(const std::string& arguments) const {
     const std::string line =
         text("cd '", directory, "' && '", BUILD, "/eddy' ", arguments, " >out 2>&1");
@@ -171,7 +171,7 @@ TEST_CASE_METHOD(Reports, "a node that does not flush its output is told so", "[
 }
 
 TEST_CASE_METHOD(Reports, "an interrupted test leaves no node behind") {
-  // The node inherits the pipe to cat, so the command ends only once the node has.
+  // The node inherits the pipe to cat, so the command cannot end before the node does.
   std::ofstream(directory + "/node") << "read init; kill $PPID; sleep 100; echo survived >&3";
   command("test -w echo --node-count 1 --bin /bin/sh \"$PWD/node\" 3>&1 | cat");
   CHECK(read("out").empty());
@@ -219,7 +219,8 @@ TEST_CASE_METHOD(Reports, "fuzzing falls back to real time, unless lockstep is d
              ContainsSubstring("mode    real time") && ContainsSubstring("both got the id"));
 }
 
-TEST_CASE_METHOD(Reports, "the report has the verdict and both diagrams, and no script") {
+TEST_CASE_METHOD(Reports,
+                 "the report has both diagrams, escapes its text, and fits a small window") {
   Run failed = run("broadcast/naive_broadcast", "--lockstep -w broadcast --nemesis partition");
   failed.verdict.errors.at(0).problem = "<script>";
   save(failed, "eddy");
