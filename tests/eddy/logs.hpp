@@ -11,7 +11,9 @@ namespace eddy {
 
 class NodeLog {
  public:
-  explicit NodeLog(std::istream&& log) {
+  /// Stack frames are shown relative to the directory, which must end with a slash.
+  explicit NodeLog(std::istream&& log, std::string directory = "")
+      : directory_(std::move(directory)) {
     for (std::string line; std::getline(log, line);) add(line);
     for (std::size_t i = 0; i < lines_.size(); ++i)
       if (begins_stack_trace(lines_[i]) || is_frame(lines_[i])) traces_.push_back(take_trace(i));
@@ -133,11 +135,14 @@ class NodeLog {
     Strings excerpt;
     for (const std::size_t i : numbers) {
       if (!excerpt.empty() && !numbers.contains(i - 1)) excerpt.push_back("...");
-      excerpt.push_back(lines_[i]);
+      std::string& line = excerpt.emplace_back(lines_[i]);
+      const std::size_t path = is_frame(line) ? line.find(directory_) : line.npos;
+      if (path != line.npos && path == line.find('/')) line.erase(path, directory_.size());
     }
     return excerpt;
   }
 
+  const std::string directory_;
   Strings lines_;                   ///< the log without blank or routine lines
   std::set<std::string> prefixes_;  ///< the texts that have introduced a message
   bool is_in_message_ = false;      ///< whether a routine message continues on the next line

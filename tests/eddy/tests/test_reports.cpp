@@ -4,7 +4,6 @@
 
 #include <regex>
 
-#include "tests/eddy/logs.hpp"
 #include "tests/eddy/tests/fixture.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 #include "tests/testing/catch.hpp"
@@ -89,6 +88,7 @@ TEST_CASE("a log's ending has the author's frames, but no library frames or logg
     ++count;
   }
   CHECK(count == 5);
+  CHECK(NodeLog(std::istringstream("\tat /me/a.js:1"), "/me/").ending() == Strings{"\tat a.js:1"});
 }
 
 TEST_CASE_METHOD(Reports, "a stack trace and a busy machine are warnings", "[.slow]") {
