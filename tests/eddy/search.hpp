@@ -36,9 +36,8 @@ struct Search {
 Options draw_test(Options options, int index, const std::set<std::string>& given);
 
 /// Runs the tests 0 to `count` - 1 in up to `jobs` threads, and passes their runs to `on_result` in
-/// that order. Tests start at least `gap` apart, because starting is when nodes need the most CPU.
-/// If `on_result` returns false, the other tests are abandoned.
-void run_in_parallel(int count, int jobs, Time gap, const std::function<Run(int)>& run,
+/// that order. If `on_result` returns false, the other tests are abandoned.
+void run_in_parallel(int count, int jobs, const std::function<Run(int)>& run,
                      const std::function<bool(Run)>& on_result);
 
 }  // namespace eddy
