@@ -141,8 +141,6 @@ class Investigation {
     return nullptr;
   }
 
-  // Broadcast.
-
   /// Follows a value from its broadcast towards a read that has missed it.
   void follow_value(const Op& broadcast, const Op& read) {
     const Json& value = finding_.subject;
@@ -212,8 +210,6 @@ class Investigation {
     return groups.size();
   }
 
-  // The counter.
-
   /// A sum does not say which add is missing, so this looks for signs of the usual causes.
   void follow_sum(const Op& read) {
     blame(service_calls_of(read));
@@ -271,8 +267,6 @@ class Investigation {
       return show(service_calls_of(op));
     }
   }
-
-  // Transactions.
 
   /// Shows each node's last write to a key on which the nodes disagree, and how it travelled.
   void follow_writes() {

@@ -10,12 +10,6 @@ namespace {
 
 namespace lockstep = glomers::lockstep;
 
-Strings command_of(const Options& options) {
-  Strings command = options.node_arguments;
-  command.insert(command.begin(), options.bin);
-  return command;
-}
-
 /// Runs any binary on the system's clock.
 class RealTimeProcess : public NodeProcess {
  public:
@@ -154,8 +148,8 @@ NodeProcess::NodeProcess(Loop& loop, const Options& options, Setup setup, String
     : loop_(loop),
       options_(options),
       setup_(std::move(setup)),
-      process_(
-          {command_of(options), std::move(extra_environment), working_directory_, file(".log")}) {}
+      process_({options.bin, options.node_arguments, std::move(extra_environment),
+                working_directory_, file(".log")}) {}
 
 void NodeProcess::remember_input(const std::string& line) {
   last_inputs_.push_back(abbreviate(line, 200));

@@ -4,7 +4,6 @@
 
 #include <condition_variable>
 #include <iostream>
-#include <mutex>
 
 #include "tests/eddy/basics.hpp"
 

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <variant>
-
 #include "tests/eddy/run.hpp"
 
 namespace eddy {

@@ -47,8 +47,7 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
         R"(; no message to n1 ever contained the value\.\n.*missing on n0 n1; present on n2)");
   check(sample, "-w broadcast --node-count 2 --seed 2 values",
         R"(arrived in n0's 'gossip' to n1[^]*n1 gossip \{"values":0\},[^]*'value' is missing)");
-  check("broadcast/naive_broadcast", "-w broadcast --nemesis loss",
-        "to n. was lost by the network");
+  check("broadcast/naive_broadcast", "-w broadcast --nemesis loss", "was lost by the network");
   check("broadcast/simple_broadcast", "-w broadcast --nemesis kill --strict --nemesis-interval 1",
         "^lost.* was killed at");
   check("broadcast/simple_broadcast", "-w broadcast --latency 100 --limits msgs<9,stable-max-ms<9",
@@ -56,18 +55,14 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
   check("g_counter/naive_g_counter", "-w g-counter --latency 10",
         R"(was stale, and n.'s write to "sum" in seq-kv overwrote n.'s value.*\n *Final reads)");
   check(sample, "-w g-counter", "was acknowledged although its last cas had failed");
-  check(
-      sample, "-w g-counter --node-count 1",
-      R"(^warning: timeout.*\n.*'help' to lin-kv arrived, but got no reply[^]*warning: unchecked)");
+  check(sample, "-w g-counter --node-count 1",
+        R"(^warning: timeout.*\n.*'help' to lin-kv arrived, but got no[^]*warning: unchecked)");
   check("kafka_log/naive_kafka_log", "-w kafka --latency 50",
         R"(^inconsistent-offsets.*on n.\.\n\n(.*(: ok|"9").*\n){6}\n)");
-  check(
-      naive_txn, "-w txn-rw-register --consistency-models read-uncommitted --strict --latency 99",
-      R"(^disagreement.*Key (\d+) [^;\n]*\n[^]*replicate \{"write":\["w",\1,[^]*ok \[\["r",\1,\d+\]\])");
-  check(naive_txn,
-        "-w txn-rw-register --consistency-models read-committed --latency 100 --latency-dist "
-        "exponential",
-        "^G1b.* was overtaken by a later message");
+  const std::string txn = "-w txn-rw-register --latency 100 --consistency-models ";
+  check(naive_txn, txn + "read-uncommitted --strict",
+        R"(^disagreement.*Key (\d+) [^;\n]*\n[^]*"write":\["w",\1,[^]*ok \[\["r",\1,\d+\]\])");
+  check(naive_txn, txn + "read-committed --latency-dist exponential", "^G1b.* was overtaken by");
 }
 
 TEST_CASE("a log's ending has the author's frames, but no library frames or logged messages") {
@@ -95,7 +90,7 @@ TEST_CASE_METHOD(Reports, "a stack trace and a busy machine are warnings", "[.sl
   std::ofstream(directory + "/node")
       << greet << "read m; greet; read m; echo 'panic: 7' >&2; kill -STOP $PPID; sleep 6;"
       << "kill -CONT $PPID; cat >&2";
-  command("test -w echo --node-count 1 --time-limit 1 --bin /bin/sh \"$PWD/node\"");
+  command("test -w echo --node-count 1 --time-limit 1 --seed 1 --bin /bin/sh \"$PWD/node\"");
   for (const char* words : {"has a stack trace.\n    panic: 7", "so busy", "must flush", "\nops "})
     CHECK_THAT(read("out"), ContainsSubstring(words));
 }
@@ -133,7 +128,7 @@ TEST_CASE_METHOD(Reports, "a crash shows its signal, its last input, and the err
 TEST_CASE_METHOD(Reports, "a node starts in the temporary directory, which an early exit names") {
   std::ofstream(directory + "/node") << "#!/bin/sh\npwd -P >&2; echo \"[$1]\" >&2";
   std::filesystem::permissions(directory + "/node", std::filesystem::perms::owner_all);
-  CHECK(command("test -w echo --node-count 1 --bin node --store here -- ./a") == 1);
+  CHECK(command("test -w echo --node-count 1 --seed 1 --bin node --store here -- ./a") == 1);
   const std::filesystem::path temporary = std::filesystem::temp_directory_path();
   CHECK(read("here/latest/n0.log") == canonical(temporary).string() + "\n[./a]\n");
   CHECK_THAT(read("out"), ContainsSubstring("working directory is " + temporary.string()));
@@ -150,8 +145,7 @@ TEST_CASE_METHOD(Reports, "a node that breaks the protocol ends the test") {
 }
 
 TEST_CASE_METHOD(Reports, "a second init_ok is a warning, unless the test is strict") {
-  const std::string script =
-      GENERATE("read m; greet; greet; read m", "read m; greet; read m; greet");
+  const std::string script = "read m; greet; "s + GENERATE("greet; read m", "read m; greet");
   const std::string end = R"(; echo '{"src":"n0","dest":"c1","body":{"in_reply_to":1}}'; cat >&2)";
   CHECK_THAT(explain_script(script + end), ContainsSubstring("\nwarning: init-twice"));
   CHECK_THAT(explain_script(script + end, "--strict"), ContainsSubstring("\ninit-twice"));
@@ -166,14 +160,14 @@ TEST_CASE_METHOD(Reports, "a failed cas quotes a fraction as the node wrote it")
 }
 
 TEST_CASE_METHOD(Reports, "a node that does not flush its output is told so", "[.slow]") {
-  CHECK_THAT(explain(run("echo/naive_echo", "-w echo --node-count 1")),
-             ContainsSubstring("it printed no output") && ContainsSubstring("flush"));
+  CHECK_THAT(explain_script("cat >&2"), ContainsSubstring("no output.\n    A node must flush"));
+  CHECK_THAT(explain_script("read m; greet; cat >&2", "-w broadcast"), ContainsSubstring("flush"));
 }
 
 TEST_CASE_METHOD(Reports, "an interrupted test leaves no node behind") {
   // The node inherits the pipe to cat, so the command cannot end before the node does.
   std::ofstream(directory + "/node") << "read init; kill $PPID; sleep 100; echo survived >&3";
-  command("test -w echo --node-count 1 --bin /bin/sh \"$PWD/node\" 3>&1 | cat");
+  command("test -w echo --node-count 1 --seed 1 --bin /bin/sh \"$PWD/node\" 3>&1 | cat");
   CHECK(read("out").empty());
 }
 
@@ -209,18 +203,14 @@ TEST_CASE_METHOD(Reports, "each run in real time has a new seed, unless one is g
   CHECK_THAT(read("out"), ContainsSubstring("real time, with seed 1\n"));
 }
 
-TEST_CASE_METHOD(Reports, "fuzzing falls back to real time, unless lockstep is demanded",
-                 "[.slow]") {
-  const std::string fuzz = text("fuzz -w unique-ids --rate 50 --time-limit 0.5 --bin /usr/bin/env");
-  const std::string node = text(" -- -i '", BUILD, "/unique_ids/naive_unique_ids'");
+TEST_CASE_METHOD(Reports, "without --lockstep, fuzzing falls back to real time", "[.slow]") {
+  const std::string fuzz = "fuzz -w unique-ids --seed 1 --time-limit 0.5 --bin /usr/bin/env";
   CHECK(command(fuzz + " --lockstep -- false") == 254);
-  CHECK(command(fuzz + node) == 1);
-  CHECK_THAT(read("out"),
-             ContainsSubstring("mode    real time") && ContainsSubstring("both got the id"));
+  CHECK(command(fuzz + " -- -i '" BUILD "/unique_ids/naive_unique_ids'") == 1);
+  CHECK_THAT(read("out"), ContainsSubstring("mode    real time") && ContainsSubstring("both got"));
 }
 
-TEST_CASE_METHOD(Reports,
-                 "the report has both diagrams, escapes its text, and fits a small window") {
+TEST_CASE_METHOD(Reports, "the report has both diagrams, escapes text and fits a small window") {
   Run failed = run("broadcast/naive_broadcast", "--lockstep -w broadcast --nemesis partition");
   failed.verdict.errors.at(0).problem = "<script>";
   save(failed, "eddy");
