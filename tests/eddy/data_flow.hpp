@@ -83,45 +83,40 @@ struct Spread {
   Messages undelivered;                   ///< the copies for servers that it never reached
 };
 
-/// A lost update: a write to a service whose sender had not seen the value that it replaced.
+/// A lost update: a write to a service whose sender did not know the value that it replaced.
 struct BlindWrite {
   const MessageRecord* write;
   const MessageRecord* overwritten;
-  const MessageRecord* last_read;  ///< the reply to the sender's last read of the key, or null
-  std::string key;                 ///< the key and its service, as in "sum" in lin-kv
+  const MessageRecord* last_reply;  ///< the last that the sender had heard of the key, or null
+  std::string key;                  ///< the key and its service, as in "sum" in lin-kv
 };
 
 inline std::vector<BlindWrite> blind_writes_of(const std::vector<Exchange>& exchanges) {
-  struct Register {
-    const MessageRecord* write = nullptr;  ///< the last request that changed the value
-    Json value;
-    std::map<std::string, Time> seen_since;  ///< by node
-  };
-  std::map<std::string, Register> registers;               // by key
-  std::map<std::string, const MessageRecord*> last_reads;  // by key, and by node and key
+  using Version = std::pair<const MessageRecord*, Json>;  // a value, and a message that reveals it
+  std::map<std::string, Version> current;                 // by key
+  std::map<std::string, std::map<Time, Version>> heard;   // by node and key, then by arrival
+  std::set<std::string> read_keys;
   std::vector<BlindWrite> writes;
   for (const auto& [request, reply] : exchanges) {
-    if (!is_service(reply->src)) continue;
-    Json fields = from_text(request->fields);
-    const std::string key = text(fields["key"], " in ", reply->src);
-    const std::string& node = request->src;
-    Register& state = registers[key];
-    if (request->type == "read") {
-      last_reads[key] = last_reads[node + key] = reply;
-      if (reply->type == "read_ok" && reply->reply_source == ReplySource::newest_state)
-        state.seen_since.emplace(node, reply->arrived_at);
-    } else if (reply->type == "write_ok" || reply->type == "cas_ok") {
-      const Json& value = fields[request->type == "cas" ? "to" : "value"];
-      const auto seen = state.seen_since.find(node);
-      const bool is_blind = seen == state.seen_since.end() || seen->second > request->sent_at;
-      // Overwriting an initial 0 loses nothing.
-      if (request->type == "write" && is_blind && state.write && state.value != 0)
-        writes.push_back({request, state.write, last_reads[node + key], key});
-      if (value != state.value) state = {request, value, {{node, reply->arrived_at}}};
-    }
+    const bool is_read = request->type == "read";
+    if (!is_service(reply->src) || (!is_read && reply->type == "error")) continue;
+    const std::string key = text(from_text(request->fields)["key"], " in ", reply->src);
+    const Json value =
+        from_text((is_read ? reply : request)->fields)[request->type == "cas" ? "to" : "value"];
+    std::map<Time, Version>& news = heard[request->src + key];
+    const auto later = news.upper_bound(request->sent_at);
+    const Version known = later == news.begin() ? Version() : std::prev(later)->second;
+    news[reply->arrived_at] = {reply, value};
+
+    auto& [last_write, old_value] = current[key];
+    // Overwriting an initial 0 loses nothing.
+    if (request->type == "write" && last_write && known.second != old_value && old_value != 0)
+      writes.push_back({request, last_write, known.first, key});
+    if (is_read) read_keys.insert(key);
+    if (!is_read && value != old_value) current[key] = {request, value};
   }
   // Some nodes write to a key that nobody reads, only to make their next read from seq-kv fresh.
-  std::erase_if(writes, [&](const BlindWrite& blind) { return !last_reads.contains(blind.key); });
+  std::erase_if(writes, [&](const BlindWrite& blind) { return !read_keys.contains(blind.key); });
   return writes;
 }
 

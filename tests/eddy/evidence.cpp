@@ -117,8 +117,8 @@ class Investigation {
   }
 
   /// Names and shows the first fault among the messages. Returns false if they had none.
-  bool blame(const Messages& suspects) {
-    const std::set<const MessageRecord*> overtaken = overtaken_among(suspects);
+  bool blame(const Messages& suspects, bool ignores_order = false) {
+    const auto overtaken = overtaken_among(ignores_order ? Messages() : suspects);
     Strings faults;
     for (const MessageRecord* sent : suspects)
       faults.push_back(fault_of(*sent, overtaken.contains(sent)));
@@ -161,7 +161,7 @@ class Investigation {
       show(lost);
       for (const auto& [server, other_path] : spread.paths) show(other_path);
     }
-    blame(service_calls_of(read));
+    blame(service_calls_of(read), /*ignores_order=*/true);
     describe_final_reads(
         [&](const Op& op) { return contains(op.result, value) ? "present" : "missing"; });
   }
@@ -212,7 +212,7 @@ class Investigation {
 
   /// A sum does not say which add is missing, so this looks for signs of the usual causes.
   void follow_sum(const Op& read) {
-    blame(service_calls_of(read));
+    blame(service_calls_of(read), /*ignores_order=*/true);
     bool nodes_disagree = false;
     if (finding_.kind == "wrong-sum") {
       nodes_disagree = describe_final_reads([](const Op& op) { return to_text(op.result); }) > 1;
@@ -235,34 +235,37 @@ class Investigation {
     show(last);
   }
 
-  /// Writing one's own total blindly is normal, so that only counts if the node also reads the key.
+  /// A node may safely overwrite its own total, unless it has computed the total from an old read.
   bool show_lost_update() {
-    const std::vector<BlindWrite> writes = blind_writes_of(exchanges_);
-    if (writes.empty()) return false;
     const auto is_own = [](const BlindWrite& w) { return w.write->src == w.overwritten->src; };
+    std::vector<BlindWrite> writes = blind_writes_of(exchanges_);
+    std::erase_if(writes, [&](const BlindWrite& w) {
+      return is_own(w) && (!clauses_.empty() || !w.last_reply || w.last_reply->type != "read_ok");
+    });
+    if (writes.empty()) return false;
     const BlindWrite blind = std::ranges::min(writes, {}, is_own);
-    if (is_own(blind) && (!blind.last_read || !clauses_.empty())) return false;
     clauses_.push_back(text(blind.write->src, "'s write to ", blind.key, " overwrote ",
                             is_own(blind)
                                 ? "its own concurrent write"
                                 : blind.overwritten->src + "'s value without having read it"));
-    show({blind.overwritten, blind.write, blind.last_read ? blind.last_read : blind.write});
+    show({blind.overwritten, blind.write, blind.last_reply ? blind.last_reply : blind.write});
     return true;
   }
 
-  /// Shows the first add that was acknowledged although its node's last cas had just failed.
+  /// Shows the first add that was acknowledged although every cas during it had failed.
   void show_ignored_error() {
-    std::map<std::pair<std::string, Time>, Exchange> swaps;  // by node, and by when they ended
-    for (const Exchange& exchange : exchanges_)
-      if (exchange.request->type == "cas")
-        swaps[{exchange.reply->dest, exchange.reply->arrived_at}] = exchange;
+    std::map<std::string, std::map<Time, Exchange>> swaps;  // by node, then by when they ended
+    for (const auto& [request, reply] : exchanges_)
+      if (request->type == "cas") swaps[request->src][reply->arrived_at] = {request, reply};
     for (const Op& op : run_.history) {
-      auto last = swaps.upper_bound({op.node, op.completed_at});
-      if (!op.ok("add") || op.argument == 0 || last == swaps.begin()) continue;
-      const auto [request, reply] = (--last)->second;
-      if (request->src != op.node || !op.spans(request->sent_at) || reply->type != "error")
+      const auto begin = swaps[op.node].lower_bound(op.invoked_at);
+      const auto end = swaps[op.node].upper_bound(op.completed_at);
+      const auto has_failed = [&](const auto& swap) {
+        return swap.second.reply->type == "error" && op.spans(swap.second.request->sent_at);
+      };
+      if (!op.ok("add") || op.argument == 0 || begin == end || !std::all_of(begin, end, has_failed))
         continue;
-      clauses_.push_back(op.name_and_node() + " was acknowledged although its last cas had failed");
+      clauses_.push_back(op.name_and_node() + " was acknowledged although its cas had failed");
       show(op);
       return show(service_calls_of(op));
     }

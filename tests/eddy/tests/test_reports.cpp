@@ -54,7 +54,7 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
         R"(by type: ack \d+, gossip \d+[^]*took 2 hops[^]*OVER the limit[^]*OVER the limit)");
   check("g_counter/naive_g_counter", "-w g-counter --latency 10",
         R"(was stale, and n.'s write to "sum" in seq-kv overwrote n.'s value.*\n *Final reads)");
-  check(sample, "-w g-counter", "was acknowledged although its last cas had failed");
+  check(sample, "-w g-counter", "was acknowledged although its cas had failed");
   check(sample, "-w g-counter --node-count 1",
         R"(^warning: timeout.*\n.*'help' to lin-kv arrived, but got no[^]*warning: unchecked)");
   check("kafka_log/naive_kafka_log", "-w kafka --latency 50",
