@@ -362,6 +362,7 @@ class Investigation {
       details_.push_back(
           text(op.node, " answered no operation after ", last_answered->name(), '.'));
       show(*last_answered);
+      show(*std::ranges::find(&run_.history[last_answered->id + 1], &op, op.node, &Op::node));
       show(service_calls_of(*last_answered));
     }
   }
