@@ -195,11 +195,16 @@ def download(url, sha256, directory):
              "and run: scripts/run_all.sh --maelstrom PATH")
 
 
-def find_maelstrom(given):
-    found = given or shutil.which("maelstrom")
-    if not found and not RELEASE_DIRECTORY.exists():
+def downloaded_maelstrom():
+    """Returns the launcher of Maelstrom's release, after downloading the release if necessary."""
+    if not RELEASE_DIRECTORY.exists():
         download(RELEASE_URL, RELEASE_SHA256, RELEASE_DIRECTORY)
-    return Path(found or RELEASE_DIRECTORY / "maelstrom").resolve()  # because it looks for its jar nearby
+    return RELEASE_DIRECTORY / "maelstrom"
+
+
+def find_maelstrom(given):
+    found = given or shutil.which("maelstrom") or downloaded_maelstrom()
+    return Path(found).resolve()  # because the launcher looks for its jar next to itself
 
 
 def read_metrics(store):

@@ -5,6 +5,7 @@ import contextlib
 import hashlib
 import io
 import os
+import runpy
 import shutil
 import sys
 import tarfile
@@ -186,6 +187,13 @@ class MaelstromTest(Fixture):
         self.assertIn("bin/maelstrom", self.run_all(0))
         for path in "maelstrom", "maelstrom/maelstrom":
             self.assertIn(str(self.launcher), self.run_all(0, path))
+
+    def test_the_maelstrom_script_downloads_the_release_and_passes_on_its_arguments(self):
+        with mock.patch("os.execv") as execv, mock.patch("sys.argv", ["maelstrom", "test", "-w", "echo"]):
+            runpy.run_path(str(Path(challenges.__file__).with_name("maelstrom")))
+        launcher = self.work / "build/release/maelstrom"
+        self.assertTrue(launcher.exists())
+        execv.assert_called_once_with(launcher, [launcher, "test", "-w", "echo"])
 
     def test_a_corrupt_or_failed_download_leaves_nothing_behind(self):
         self.archive.write_bytes(self.archive.read_bytes() + b"more")
