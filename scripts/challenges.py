@@ -10,7 +10,6 @@ import collections
 import hashlib
 import http.client
 import io
-import json
 import os
 import re
 import shlex
@@ -131,7 +130,8 @@ def suite_line(part, arguments):
     # A wrong node can be lucky with one seed, and in virtual time more seeds are cheap.
     if "--lockstep" in arguments.eddy_options and users_command(part, arguments):
         options += ["--seeds", "10"]
-    quoted = (json.dumps(word, ensure_ascii=False) for word in [*options, "--", *node_arguments])
+    words = [*options, "--", *node_arguments]
+    quoted = ('"' + word.replace("\\", "\\\\").replace('"', '\\"') + '"' for word in words)
     limits = (f"{name}<{limit}" for name, limit in part.limits.items())
     return " ".join([part.name, "|", *quoted, "|", *limits]) + "\n"
 

@@ -24,7 +24,7 @@ inline bool mentions_value(const MessageRecord& sent, const Json& value) {
     if (!contains(",]}\". "sv, next)) return false;
     if (!before.ends_with("\":")) return contains(",[\" "sv, before.back());
     return !has_any(before.substr(before.rfind('"', before.size() - 3)),
-                    {"seq", "version", "clock", "count", "round", "hop", "ttl", "_id", "code"});
+                    {"seq", "version", "clock", "count", "round", "hop", "ttl", "id\"", "code"});
   });
 }
 
@@ -109,8 +109,9 @@ inline std::vector<BlindWrite> blind_writes_of(const std::vector<Exchange>& exch
     news[reply->arrived_at] = {reply, value};
 
     auto& [last_write, old_value] = current[key];
-    // Overwriting an initial 0 loses nothing.
-    if (request->type == "write" && last_write && known.second != old_value && old_value != 0)
+    // Nothing is lost if a node overwrites an initial 0, or raises its own total.
+    if (request->type == "write" && last_write && known.second != old_value && old_value != 0 &&
+        (request->src != last_write->src || value < old_value))
       writes.push_back({request, last_write, known.first, key});
     if (is_read) read_keys.insert(key);
     if (!is_read && value != old_value) current[key] = {request, value};

@@ -116,14 +116,15 @@ class Investigation {
     }));
   }
 
-  /// Names and shows the first fault among the messages. Returns false if they had none.
+  /// Names and shows the first loss, or else the first other fault. Returns false if there is none.
   bool blame(const Messages& suspects, bool ignores_order = false) {
     const auto overtaken = overtaken_among(ignores_order ? Messages() : suspects);
     Strings faults;
     for (const MessageRecord* sent : suspects)
       faults.push_back(fault_of(*sent, overtaken.contains(sent)));
-    const auto first = std::ranges::find_if(faults, [](const auto& f) { return !f.empty(); });
-    if (first == faults.end()) return false;
+    const auto severity = [](const std::string& f) { return !f.empty() + has_any(f, {"lost"}); };
+    const auto first = std::ranges::max_element(faults, {}, severity);
+    if (first == faults.end() || first->empty()) return false;
     messages_.insert(messages_.begin(), suspects.begin()[first - faults.begin()]);
     const auto others = std::ranges::count(faults, *first) - 1;
     clauses_.push_back(name_of(*messages_[0]) + ' ' + *first +
@@ -235,13 +236,11 @@ class Investigation {
     show(last);
   }
 
-  /// A node may safely overwrite its own total, unless it has computed the total from an old read.
+  /// If eddy has reordered a node's own writes, that fault already explains the lost update.
   bool show_lost_update() {
     const auto is_own = [](const BlindWrite& w) { return w.write->src == w.overwritten->src; };
     std::vector<BlindWrite> writes = blind_writes_of(exchanges_);
-    std::erase_if(writes, [&](const BlindWrite& w) {
-      return is_own(w) && (!clauses_.empty() || !w.last_reply || w.last_reply->type != "read_ok");
-    });
+    if (!clauses_.empty()) std::erase_if(writes, is_own);
     if (writes.empty()) return false;
     const BlindWrite blind = std::ranges::min(writes, {}, is_own);
     clauses_.push_back(text(blind.write->src, "'s write to ", blind.key, " overwrote ",
@@ -330,9 +329,9 @@ class Investigation {
     const Messages messages = with_replies(messages_where([&](const MessageRecord& sent) {
       return could_matter(sent) && (key.is_null() || (!sent.is_reply() && mentions_key(sent, key)));
     }));
-    // An operation can only be held up by a request or a reply, and not by one-way gossip.
+    // A single operation waits only for requests and replies, and not for one-way gossip.
     Messages suspects = messages;
-    if (!ops_[0]->ok())
+    if (ops_.size() == 1)
       std::erase_if(suspects, [](auto* sent) { return !sent->is_request() && !sent->is_reply(); });
     blame(suspects);
     show(messages);
@@ -357,12 +356,16 @@ class Investigation {
           !other.has_timed_out)
         last_answered = &other;
     if (!last_answered) {
-      details_.push_back(op.node + " answered no operation in time. " + flush_hint);
+      const bool is_silent = std::ranges::count(run_.messages, op.node, &MessageRecord::src) == 0;
+      details_.push_back(op.node + " answered no operation in time.");
+      if (is_silent) details_.back() += " "s + silence_hint;
     } else if (last_answered->id < op.id) {
       details_.push_back(
           text(op.node, " answered no operation after ", last_answered->name(), '.'));
+      const Op* stuck = std::ranges::find(last_answered + 1, &op, op.node, &Op::node);
       show(*last_answered);
-      show(*std::ranges::find(&run_.history[last_answered->id + 1], &op, op.node, &Op::node));
+      show(*stuck);
+      if (clauses_.empty()) blame(service_calls_of(*stuck), /*ignores_order=*/true);
       show(service_calls_of(*last_answered));
     }
   }

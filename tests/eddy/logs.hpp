@@ -86,7 +86,8 @@ class NodeLog {
       return false;
     const std::string prefix = letters_of(line.substr(0, line.find('{')));
     if (looks_like_error(prefix) || has_any(prefix, {"fail"})) return false;
-    return !prefixes_.insert(prefix).second || has_any(prefix, {"receiv", "recv", "sent"});
+    const bool is_label = prefix.size() < 30 && has_any(prefix, {"receiv", "recv", "sent"});
+    return is_label || !prefixes_.insert(prefix).second;
   }
 
   void add(const std::string& line) {

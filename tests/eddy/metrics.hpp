@@ -15,7 +15,7 @@ struct Metric {
 /// OP stands for each kind of operation in the workload.
 inline const std::vector<Metric> metric_table = {
     {"ops", "operations"},
-    {"ok-fraction", "of the operations succeeded"},
+    {"ok-fraction", "successes per operation"},
     {"msgs", "messages between servers"},
     {"msgs/op", "messages between servers per operation"},
     {"bytes/op", "bytes between servers per operation"},

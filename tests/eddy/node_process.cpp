@@ -82,8 +82,7 @@ class LockstepProcess : public NodeProcess {
       throw NoLockstep(text(options_.bin, " cannot run in lockstep: ", failure.what(),
                             " before it was ready.",
                             log.empty() ? "" : " Its log ends with: " + log.back(),
-                            "\nA node needs our library's Node::run() for lockstep, so test any ",
-                            "other node without --lockstep"));
+                            "\nIf it is not built on our library, test it without --lockstep"));
     }
   }
 
