@@ -473,8 +473,8 @@ TEST_CASE("an entry waits at a single bridge for at most about a second per node
     for (std::size_t far = n / 2; far < n; ++far)
       if (near != 1 || far != n - 1) c.cut(ids[near], ids[far]);
   c.append("n1", 1);
-  const double seconds = to_ms(wait_for(c, ids.back(), 1)) / 1000;
-  CHECK(seconds <= n - n / 2 + 3);
+  const auto nodes_beyond = static_cast<int>(n - n / 2);
+  CHECK(wait_for(c, ids.back(), 1) <= nodes_beyond * 1s + 3s);
 }
 
 TEST_CASE("replacing the hub takes a bounded number of messages, even at a latency of a second") {
