@@ -152,7 +152,9 @@ class Investigation {
 
     Messages& lost = spread.undelivered;
     if (!path.empty()) {
-      clauses_.push_back("it had arrived in " + name_of(*path.back()));
+      const bool is_late = path.back()->arrived_at > read.completed_at;
+      clauses_.push_back((is_late ? "it arrived only later, in " : "it had arrived in ") +
+                         name_of(*path.back()));
     } else if (read.node != broadcast.node) {
       if (std::ranges::count(lost, read.node, &MessageRecord::dest) > 0)
         std::erase_if(lost, [&](auto* sent) { return sent->dest != read.node; });

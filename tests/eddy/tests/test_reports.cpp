@@ -47,6 +47,9 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
         R"(; no message to n1 ever contained the value\.\n.*missing on n0 n1; present on n2)");
   check(sample, "-w broadcast --node-count 2 --seed 2 values",
         R"(arrived in n0's 'gossip' to n1[^]*n1 gossip \{"values":0\},[^]*'value' is missing)");
+  check(sample, "-w broadcast --node-count 2 --seed 2 n0", "no message to n1 ever contained");
+  check("broadcast/naive_broadcast", "-w broadcast --latency 12000 --delivery ideal --quiescent",
+        "^lost.*; it arrived only later, in n.'s 'replicate'");
   check("broadcast/naive_broadcast", "-w broadcast --nemesis loss", "was lost by the network");
   check("broadcast/simple_broadcast", "-w broadcast --nemesis kill --strict --nemesis-interval 1",
         "^lost.* was killed at");
