@@ -203,7 +203,10 @@ def downloaded_maelstrom():
 
 
 def find_maelstrom(given):
-    found = given or shutil.which("maelstrom") or downloaded_maelstrom()
+    found = given or shutil.which("maelstrom")
+    # Our own wrapper would download Maelstrom during the first test, where nobody sees the errors.
+    if not found or Path(found).resolve() == ROOT / "scripts/maelstrom":
+        found = downloaded_maelstrom()
     return Path(found).resolve()  # because the launcher looks for its jar next to itself
 
 

@@ -202,6 +202,11 @@ class MaelstromTest(Fixture):
         self.assertIn("--maelstrom PATH", self.run_all(255))
         self.assertEqual(os.listdir("build"), ["eddy"])
 
+    def test_a_failed_download_is_reported_even_if_our_wrapper_is_on_the_path(self):
+        os.symlink(self.write_program("scripts/maelstrom", "#!/bin/sh\nexit 255\n"), "bin/maelstrom")
+        self.archive.unlink()
+        self.assertIn("cannot download Maelstrom", self.run_all(255))
+
     def test_names_missing_packages_before_the_first_test(self):
         challenges.REQUIREMENTS = {"graphviz": ["dot", "-V"]}
         self.assertIn("Install: graphviz", self.run_all(255))
