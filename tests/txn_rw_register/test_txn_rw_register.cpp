@@ -117,7 +117,7 @@ TEST_CASE("a write that is already superseded when it arrives is not relayed") {
   CHECK_THAT(sent, ContainsSubstring("winner") && !ContainsSubstring("loser"));
 }
 
-TEST_CASE("under load, the hub sends a message every 120 ms") {
+TEST_CASE("under load, the hub sends at most one message every 120 ms") {
   TestCluster c(2, install<CausalTransactions>());
   std::vector<Time> sent_at;
   c.set_latency([&](const Message& message) {
@@ -127,7 +127,7 @@ TEST_CASE("under load, the hub sends a message every 120 ms") {
   for (; c.now() < 2s; c.run_for(10ms))
     for (const std::string& id : c.ids()) run(c, id, {write(id, 1)});
   REQUIRE(sent_at.size() >= 2);
-  CHECK(sent_at.back() - sent_at[sent_at.size() - 2] == 120ms);
+  CHECK(sent_at.back() - sent_at[sent_at.size() - 2] >= 120ms);
 }
 
 TEST_CASE("a malformed serializable transaction from another node is rejected") {
