@@ -12,7 +12,7 @@ namespace glomers {
 /// The offset of a message is the number of earlier messages with its key.
 class KafkaLog {
  public:
-  /// A poll ends with the message that reaches this size, so it always makes progress.
+  /// A poll stops once its reply reaches this size. It may overshoot, so that any message fits.
   static constexpr std::size_t max_poll_bytes = max_value_bytes;
 
   explicit KafkaLog(Node& node, Time linger = SharedLog::Options().linger)

@@ -246,7 +246,7 @@ def checker_reasons(results):
         for operation, counts in edn_fields(fields.get(":by-f", "")).items():
             if edn_fields(counts)[":ok-count"] == "0" and operation != ":crash":
                 yield f"no {operation[1:]} succeeded: {counts}"
-        # The log's checker names the fields that hold its examples.
+        # In the Kafka checker, :bad-error-types names the fields that hold the examples.
         names = REASON_FIELDS + fields.get(":bad-error-types", "").strip("()[]").split()
         reasons = [f"{checker[1:]} {name} {fields[name]}" for name in names
                    if fields.get(name, "nil") not in ("nil", "0", "()", "[]", "{}")]

@@ -58,7 +58,7 @@ Entries Link::receive(const LinkMessage& message) {
   return added;
 }
 
-/// Invariant B2.
+/// B2: a message omits entries, so it is only safe for its target incarnation, on top of its base.
 bool Link::can_apply(const LinkMessage& message) const {
   const bool is_for_this_incarnation = !message.to || message.to == log_.own_id();
   return is_for_this_incarnation && message.base_seq <= applied_seq_;

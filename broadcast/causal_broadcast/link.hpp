@@ -66,7 +66,7 @@ class Link {
   LinkMessage::Kind next_ = LinkMessage::Kind::delta;
   std::uint64_t repair_epoch_ = 0;
   Seq base_seq_ = 0;
-  VersionVector omitted_;  ///< from the next message: its base, and what `peer_` is known to have
+  VersionVector omitted_;  ///< the next message omits its base, and what `peer_` is known to have
 
   // Receiving.
   Seq applied_seq_ = 0;  ///< this node has everything that `peer_` had at this sequence number

@@ -39,7 +39,7 @@ bool Star::is_star_in_sync() const {
   });
 }
 
-/// Neighbours watch each other until the whole star is in sync, because the hub may crash first.
+/// The hub may crash before all spokes are in sync, so neighbours watch each other until they are.
 bool Star::is_waiting_for(const Peer& peer) const {
   return peer.role == Role::neighbour ? !is_star_in_sync() : !peer.is_in_sync;
 }

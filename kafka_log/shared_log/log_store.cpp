@@ -18,7 +18,7 @@ std::string slot_key(std::int64_t number) {
 // Planning a round.
 
 void LogStore::run_round(Json batches, std::function<void(Outcome)> done) {
-  ensure(!round_, "a node takes one round at a time");
+  ensure(!round_, "a node runs one round at a time");
   const bool has_batches = !batches.empty();
   const std::int64_t target_slot = std::max(state_.next_slot(), last_written_slot_ + 1);
   // An append reveals whether the target slot is empty. Without an append, we must read that slot.
@@ -153,7 +153,7 @@ std::int64_t LogStore::next_read_ahead(const Round& round) const {
   if (rounds_behind_ == 0) return 0;
   // About this many slots can follow a snapshot before the next snapshot is due.
   if (round.has_loaded_snapshot) return std::int64_t(state_.snapshot_bytes() / slot_overhead_bytes);
-  // Two leaders that take turns are one slot behind each other.
+  // When two leaders alternate, each is only one slot behind, so reading ahead would be wasted.
   if (rounds_behind_ == 1) return 0;
   return std::max<std::int64_t>(4 * read_ahead_, 2);
 }

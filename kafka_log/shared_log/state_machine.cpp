@@ -10,7 +10,7 @@ void to_json(Json& json, const CommandBatch& batch) {
 
 StateMachine::StateMachine(Application application) : application_(std::move(application)) {
   ensure(application_.apply && application_.save && application_.load,
-         "a SharedLog has the options `apply`, `save` and `load`");
+         "SharedLog::Options must set `apply`, `save` and `load`");
 }
 
 void StateMachine::validate(const Json& command) const {

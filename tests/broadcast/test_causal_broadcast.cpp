@@ -465,7 +465,7 @@ TEST_CASE("five nodes recover from a partition in under 0.8 s on average, and in
   CHECK(to_ms(total) / runs < 800);
 }
 
-TEST_CASE("an entry waits at a single bridge for at most about a second per node beyond it") {
+TEST_CASE("if one link joins two sides, an entry waits up to about 1 s per node beyond it") {
   const std::size_t n = GENERATE(5U, 13U, 25U);
   LogCluster c(n);
   const auto& ids = c.ids();

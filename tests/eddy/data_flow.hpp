@@ -82,14 +82,14 @@ struct Spread {
 
   std::map<std::string, Time> known_since;
   std::map<std::string, Messages> paths;  ///< the messages that first reached each server
-  Messages undelivered;                   ///< the copies for servers that it never reached
+  Messages undelivered;                   ///< messages to servers that the data never reached
 };
 
 /// A lost update: a write to a service whose sender did not know the value that it replaced.
 struct BlindWrite {
   const MessageRecord* write;
   const MessageRecord* overwritten;
-  const MessageRecord* last_reply;  ///< the last that the sender had heard of the key, or null
+  const MessageRecord* last_reply;  ///< the last reply that the sender got for this key, or null
   std::string key;                  ///< the key and its service, as in "sum" in lin-kv
 };
 

@@ -2,7 +2,7 @@
 //
 // Most bugs have nothing to do with the network, and eddy cannot know why a node sent a message, so
 // it never guesses a cause. Instead it follows the finding's value or key through the messages, and
-// reports what it sees. It blames the network or a service only for what eddy did to them.
+// reports what it sees. It blames the network or a service only for faults that eddy injected.
 
 #include "tests/eddy/data_flow.hpp"
 #include "tests/eddy/trace.hpp"
@@ -238,7 +238,7 @@ class Investigation {
     show(last);
   }
 
-  /// If eddy has reordered a node's own writes, that fault already explains the lost update.
+  /// Shows a lost update. A node that overwrites its own write counts only if no fault was blamed.
   bool show_lost_update() {
     const auto is_own = [](const BlindWrite& w) { return w.write->src == w.overwritten->src; };
     std::vector<BlindWrite> writes = blind_writes_of(exchanges_);
@@ -339,7 +339,7 @@ class Investigation {
     show(messages);
   }
 
-  /// Says what the node was waiting for, and whether it has recovered, which reveals a deadlock.
+  /// Says what the node was waiting for, and whether it never replied again, as in a deadlock.
   void follow_timeout(const Op& op) {
     std::set<const MessageRecord*> answered;
     for (const Exchange& exchange : exchanges_) answered.insert(exchange.request);

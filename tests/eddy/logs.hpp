@@ -26,7 +26,7 @@ class NodeLog {
 
   Strings last_errors() const { return quote(find_errors()); }
 
-  /// The first stack trace is included because later ones are often its consequences.
+  /// Returns the log's tail, last errors, and last and first stack traces (often the root cause).
   Strings ending() const {
     LineNumbers numbers = find_errors();
     if (!traces_.empty())
@@ -145,7 +145,7 @@ class NodeLog {
 
   const std::string directory_;
   Strings lines_;                   ///< the log without blank or routine lines
-  std::set<std::string> prefixes_;  ///< the texts that have introduced a message
+  std::set<std::string> prefixes_;  ///< the texts seen so far in front of a logged message
   bool is_in_message_ = false;      ///< whether a routine message continues on the next line
   std::vector<LineNumbers> traces_;
   std::size_t after_traces_ = 0;

@@ -92,7 +92,7 @@ class LockstepProcess : public NodeProcess {
   }
 
   void run_timers() {
-    remember_input("the time, to run its timers");
+    remember_input("no message (a timer was due)");
     step(std::to_string(uptime().count()));
   }
 

@@ -68,7 +68,7 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
   check(naive_txn, txn + "read-committed --latency-dist exponential", "^G1b.* was overtaken by");
 }
 
-TEST_CASE("a log's ending has the author's frames, but no library frames or logged messages") {
+TEST_CASE("a log excerpt keeps the node's own stack frames, but not library frames or messages") {
   // In this file, a blank line separates two logs, and a line to be quoted begins with +.
   std::ifstream examples(LOGS);
   std::string log;
@@ -128,7 +128,7 @@ TEST_CASE_METHOD(Reports, "a crash shows its signal, its last input, and the err
              ContainsSubstring("exited with status 3") && ContainsSubstring("oops"));
 }
 
-TEST_CASE_METHOD(Reports, "a node starts in the temporary directory, which an early exit names") {
+TEST_CASE_METHOD(Reports, "a node runs in the temporary directory, and an early exit says so") {
   std::ofstream(directory + "/node") << "#!/bin/sh\npwd -P >&2; echo \"[$1]\" >&2";
   std::filesystem::permissions(directory + "/node", std::filesystem::perms::owner_all);
   CHECK(command("test -w echo --node-count 1 --seed 1 --bin node --store here -- ./a") == 1);
