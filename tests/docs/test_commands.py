@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""test_commands.py [BUILD]: checks that the commands in the READMEs work, by running each ```sh block
-with the binaries in this build directory.
+"""test_commands.py [BUILD]: checks that the commands in the READMEs and the tutorial work, by running each
+```sh block with the binaries in this build directory.
 
 A block must succeed, unless it follows the comment <!-- fails -->, in which case it must exit with status 1.
 Its output must contain each line of the next ```text block, except "...". We skip the commands that build,
@@ -14,7 +14,7 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-LEFT_OUT = re.compile(r"(maelstrom|cmake|ctest|scripts/(build|new_node|run_all|test)\.sh)\b")
+LEFT_OUT = re.compile(r"(export|chmod|maelstrom|cmake|ctest|scripts/(build|new_node|run_all|test)\.sh)\b")
 PARTS = re.compile(r"^<!-- fails -->$|^```(sh|text)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
 
@@ -50,7 +50,8 @@ def main(arguments):
     if len(arguments) > 1:
         sys.exit(__doc__)
     sources = [path for path in ROOT.iterdir() if not path.name.startswith(("build", "store", "."))]
-    files = [ROOT / "README.md", *(file for path in sources for file in path.glob("**/README.md"))]
+    files = [ROOT / "README.md", ROOT / "TUTORIAL.md",
+             *(file for path in sources for file in path.glob("**/README.md"))]
     with tempfile.TemporaryDirectory() as directory:
         os.symlink(os.path.abspath(arguments[0]) if arguments else ROOT / "build", f"{directory}/build")
         os.symlink(ROOT / "scripts", f"{directory}/scripts")
