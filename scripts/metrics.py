@@ -16,7 +16,8 @@ TOLERANCE = 0.1
 # In each README, the table follows this line.
 MARKER = "<!-- scripts/metrics.py writes this table. -->\n"
 HEADINGS = {"msgs/op": "Messages/op", "bytes/op": "Bytes/op", "stable-p50-ms": "Median (ms)",
-            "stable-max-ms": "Maximum (ms)", "send-p50-ms": "Median send (ms)", "lag-ms": "Lag (ms)"}
+            "stable-max-ms": "Maximum (ms)", "send-p50-ms": "Median send (ms)", "lag-ms": "Lag (ms)",
+            "ops": "Operations", "add-p99-ms": "Add, 99th percentile (ms)", "poll-p50-ms": "Median poll (ms)"}
 
 # Each row has a label, a binary and further options for eddy.
 Table = collections.namedtuple("Table", "options metrics rows")
@@ -31,21 +32,25 @@ TABLES = {
          ("Optimized, `--interval-ms 1300`", "broadcast", "-- --interval-ms 1300")]),
     "g_counter": Table(
         "-w g-counter --rate 100",
-        ["msgs/op", "bytes/op"],
+        ["msgs/op", "bytes/op", "add-p99-ms"],
         [("Simple, challenge 4", "simple_g_counter", "--node-count 3 --nemesis partition"),
          ("Optimized, challenge 4", "g_counter", "--node-count 3 --nemesis partition"),
+         ("Simple, 10 ms latency", "simple_g_counter", "--node-count 3 --latency 10"),
+         ("Optimized, 10 ms latency", "g_counter", "--node-count 3 --latency 10"),
          ("Simple, 25 nodes", "simple_g_counter", "--node-count 25"),
          ("Optimized, 25 nodes", "g_counter", "--node-count 25")]),
     "kafka_log": Table(
         "-w kafka --rate 1000 --node-count 2 --concurrency 2n",
-        ["msgs/op", "bytes/op", "send-p50-ms", "lag-ms"],
+        ["ops", "msgs/op", "bytes/op", "send-p50-ms", "poll-p50-ms", "lag-ms"],
         [("Simple", "simple_kafka_log", ""),
-         ("Optimized", "kafka_log", "")]),
+         ("Optimized", "kafka_log", ""),
+         ("Simple, 10 ms latency", "simple_kafka_log", "--latency 10"),
+         ("Optimized, 10 ms latency", "kafka_log", "--latency 10")]),
     "txn_rw_register": Table(
         "-w txn-rw-register --rate 1000 --node-count 2 --concurrency 2n --consistency-models read-committed",
         ["msgs/op", "bytes/op"],
         [("Simple", "simple_txn_rw_register", ""),
-         ("Causal", "txn_rw_register", ""),
+         ("Optimized", "txn_rw_register", ""),
          ("Serializable", "serializable_txn_rw_register", "")]),
 }
 
