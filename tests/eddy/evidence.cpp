@@ -134,8 +134,9 @@ class Investigation {
 
   const Fault* blame_last_kill() {
     for (auto fault = run_.faults.rbegin(); fault != run_.faults.rend(); ++fault) {
-      const auto victim = std::ranges::find_first_of(fault->killed, ops_, {}, {}, &Op::node);
-      if (victim == fault->killed.end() || !is_during_ops(fault->began_at)) continue;
+      if (fault->kind == "pause") continue;
+      const auto victim = std::ranges::find_first_of(fault->victims, ops_, {}, {}, &Op::node);
+      if (victim == fault->victims.end() || !is_during_ops(fault->began_at)) continue;
       clauses_.push_back(*victim + " was killed at " + format_time(fault->began_at));
       return &*fault;
     }
@@ -341,6 +342,10 @@ class Investigation {
 
   /// Says what the node was waiting for, and whether it never replied again, as in a deadlock.
   void follow_timeout(const Op& op) {
+    for (const Fault& fault : run_.faults)
+      if (fault.kind == "pause" && contains(fault.victims, op.node) &&
+          fault.overlaps(op.invoked_at, op.completed_at))
+        clauses_.push_back(op.node + " was paused at " + format_time(fault.began_at));
     std::set<const MessageRecord*> answered;
     for (const Exchange& exchange : exchanges_) answered.insert(exchange.request);
     const Messages unanswered = messages_where([&](const MessageRecord& sent) {
