@@ -97,7 +97,8 @@ def parse_arguments(words):
     others = [command[0] for command in arguments.commands.values() if not is_in_project(command[0])]
     for path in [arguments.maelstrom, *others]:
         if path and not shutil.which(os.path.abspath(path)):
-            fail(f"'{os.path.relpath(path)}' is not an executable file", 254)
+            advice = "; try chmod +x" if os.path.isfile(path) else ""
+            fail(f"'{os.path.relpath(path)}' is not an executable file{advice}", 254)
     return arguments
 
 
@@ -328,7 +329,7 @@ def main():
     targets = {binary.name for binary in binaries if is_in_project(binary)}
     if arguments.eddy:
         pace = ("in virtual time" if "--lockstep" in arguments.eddy_options else
-                "in real time. All parts take about a minute after the build; --lockstep is faster")
+                "in real time, which takes up to about a minute after the build")
         print(f"Running under eddy, {pace}. For Maelstrom, use --maelstrom.", flush=True)
         build({"eddy", *targets})
         status = run_eddy(parts, arguments)
