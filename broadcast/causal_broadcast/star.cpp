@@ -39,7 +39,7 @@ bool Star::is_star_in_sync() const {
   });
 }
 
-/// The hub may crash before all spokes are in sync, so neighbours watch each other until they are.
+/// The hub may crash at any time, so neighbours watch each other until the whole star is in sync.
 bool Star::is_waiting_for(const Peer& peer) const {
   return peer.role == Role::neighbour ? !is_star_in_sync() : !peer.is_in_sync;
 }

@@ -18,13 +18,13 @@ bool has_token(std::string_view json, const std::string& token, const auto& acce
   return false;
 }
 
-/// A small value often equals a counter by chance, so this ignores fields with names like "seq".
+/// A small value often equals a counter by chance, so this ignores fields like "seq" or "n0".
 inline bool mentions_value(const MessageRecord& sent, const Json& value) {
   return has_token(sent.fields, to_text(value), [](std::string_view before, char next) {
     if (!contains(",]}\". "sv, next)) return false;
     if (!before.ends_with("\":")) return contains(",[\" "sv, before.back());
     const std::string_view name = before.substr(before.rfind('"', before.size() - 3));
-    const bool is_node = name.starts_with("\"n") && std::isdigit(name[2]);  // in a version vector
+    const bool is_node = name.starts_with("\"n") && contains("0123456789"sv, name[2]);
     return !is_node && !has_any(name, {"seq", "version", "clock", "count", "round", "hop", "ttl",
                                        "id\"", "code", "index", "offset", "from", "epoch"});
   });

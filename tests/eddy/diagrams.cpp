@@ -1,4 +1,3 @@
-
 #include "tests/eddy/trace.hpp"
 
 namespace eddy {

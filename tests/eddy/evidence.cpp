@@ -122,13 +122,13 @@ class Investigation {
     Strings faults;
     for (const MessageRecord* sent : suspects)
       faults.push_back(fault_of(*sent, overtaken.contains(sent)));
-    const auto severity = [](const std::string& f) { return !f.empty() + has_any(f, {"lost"}); };
+    const auto severity = [](auto& f) { return std::pair(has_any(f, {"lost"}), !f.empty()); };
     const auto first = std::ranges::max_element(faults, {}, severity);
     if (first == faults.end() || first->empty()) return false;
     messages_.insert(messages_.begin(), suspects.begin()[first - faults.begin()]);
     const auto others = std::ranges::count(faults, *first) - 1;
     clauses_.push_back(name_of(*messages_[0]) + ' ' + *first +
-                       (others > 0 ? text(" (like ", others, " more)") : ""));
+                       (others > 0 ? text(" (likewise for ", others, " more)") : ""));
     return true;
   }
 
