@@ -176,7 +176,8 @@ class Investigation {
     if (path.empty()) return;
     Time in_network{0};
     for (const MessageRecord* sent : path) in_network += sent->arrived_at - sent->sent_at;
-    const Time in_nodes = path.back()->arrived_at - broadcast.invoked_at - in_network;
+    const Time handled_at = std::min(broadcast.completed_at, path[0]->sent_at);
+    const Time in_nodes = path.back()->arrived_at - handled_at - in_network;
     details_.push_back(text("It took ", count_of(path.size(), "hop"), " to get there, with ",
                             in_network / 1ms, " ms in the network and ", in_nodes / 1ms,
                             " ms waiting in nodes."));

@@ -56,6 +56,8 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
   check("broadcast/simple_broadcast", "-w broadcast --latency 100 --limits msgs<9,stable-max-ms<9",
         R"(by type: ack \d+, gossip \d+[^]*took 2 hops[^]*OVER the limit[^]*OVER the limit)");
   check("echo/echo", "-w echo --nemesis pause --time-limit 30", "within 5 s; n. was paused at");
+  check("broadcast/naive_broadcast", "-w broadcast --latency 99 --limits stable-max-ms<1",
+        "and 0 ms waiting in nodes");
   check("g_counter/naive_g_counter", "-w g-counter --latency 10",
         R"(was stale, and n.'s write to "sum" in seq-kv overwrote n.'s value.*\n *Final reads)");
   check(sample, "-w g-counter", "was acknowledged although its cas had failed");
