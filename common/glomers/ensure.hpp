@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <sstream>
 #include <stdexcept>
 #include <string>
@@ -28,6 +29,13 @@ void ensure(bool condition, const char* invariant, const Details&... details) {
   if (sizeof...(details) > 0) text << ':';
   ((text << ' ' << details), ...);
   throw InvariantError(invariant, text.str());
+}
+
+/// An empty callback would fail only when it is due, far from the mistake. So a function that takes
+/// a callback checks it first, and passes its own name for the error message.
+template <class Signature>
+void ensure_not_empty(const std::function<Signature>& callback, const char* function) {
+  ensure(callback != nullptr, "a callback must not be empty", "check your call of", function);
 }
 
 }  // namespace glomers
