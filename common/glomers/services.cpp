@@ -13,10 +13,10 @@ void Kv::send_read(const Json& key, ReadCallback<Json> callback, RetryPolicy pol
   node_.rpc(service_, {{"type", "read"}, {"key", key}}, on_reply, policy);
 }
 
-void Kv::write(const Json& key, const Json& value, Node::RpcCallback callback, RetryPolicy policy) {
+void Kv::write(const Json& key, Json value, Node::RpcCallback callback, RetryPolicy policy) {
   ensure_not_empty(callback, "write()");
-  node_.rpc(service_, {{"type", "write"}, {"key", key}, {"value", value}}, std::move(callback),
-            policy);
+  Json body = {{"type", "write"}, {"key", key}, {"value", std::move(value)}};
+  node_.rpc(service_, std::move(body), std::move(callback), policy);
 }
 
 void Kv::cas(const Json& key, const Json& from, const Json& to, IfMissing if_missing,
