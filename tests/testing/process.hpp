@@ -6,12 +6,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <cstdio>
 #include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
-/// A child process, with pipes to its standard input, output and error.
+/// A child process, with pipes to its standard input and output. Its standard error goes to a
+/// temporary file, because a pipe that the test does not read would fill up and block the child.
 class Process {
  public:
   explicit Process(const std::vector<std::string>& command) {
@@ -19,28 +21,27 @@ class Process {
     std::vector<char*> argv;
     for (const auto& word : command) argv.push_back(const_cast<char*>(word.c_str()));
     argv.push_back(nullptr);
-    const Pipe in = make_pipe(), out = make_pipe(), err = make_pipe();
+    if (!errors_) throw std::runtime_error("cannot create a temporary file");
+    const Pipe in = make_pipe(), out = make_pipe();
     pid_ = fork();
     if (pid_ == 0) {
       dup2(in.read_end, STDIN_FILENO);
       dup2(out.write_end, STDOUT_FILENO);
-      dup2(err.write_end, STDERR_FILENO);
+      dup2(fileno(errors_), STDERR_FILENO);
       signal(SIGPIPE, SIG_DFL);
       execv(argv[0], argv.data());
       _exit(127);
     }
     close(in.read_end);
     close(out.write_end);
-    close(err.write_end);
     input_ = in.write_end;
     output_ = out.read_end;
-    errors_ = err.read_end;
   }
 
   ~Process() {
     close_input();
     close_output();
-    close(errors_);
+    std::fclose(errors_);
     if (pid_ < 0) return;
     send_signal(SIGKILL);
     waitpid(pid_, nullptr, 0);
@@ -83,8 +84,11 @@ class Process {
 
   /// Waits until the process exits, and returns everything that it wrote to standard error.
   std::string read_errors() {
+    siginfo_t ignored;
+    if (pid_ >= 0) waitid(P_PID, pid_, &ignored, WEXITED | WNOWAIT);  // leaves the status to wait()
+    lseek(fileno(errors_), 0, SEEK_SET);
     std::string text;
-    while (read_some(errors_, text)) continue;
+    while (read_some(fileno(errors_), text)) continue;
     return text;
   }
 
@@ -118,6 +122,7 @@ class Process {
   }
 
   int pid_ = -1;
-  int input_ = -1, output_ = -1, errors_ = -1;
+  int input_ = -1, output_ = -1;
+  std::FILE* const errors_ = std::tmpfile();
   std::string buffered_output_;
 };
