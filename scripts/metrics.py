@@ -44,6 +44,7 @@ TABLES = {
         ["ops", "msgs/op", "bytes/op", "send-p50-ms", "poll-p50-ms", "lag-ms"],
         [("Simple", "simple_kafka_log", ""),
          ("Optimized", "kafka_log", ""),
+         ("Optimized, `--linger-ms 2`", "kafka_log", "-- --linger-ms 2"),
          ("Simple, 10 ms latency", "simple_kafka_log", "--latency 10"),
          ("Optimized, 10 ms latency", "kafka_log", "--latency 10")]),
     "txn_rw_register": Table(
