@@ -31,6 +31,13 @@ int main(int argc, char** argv) {
     for (const auto& [key, value] : writes)
       if (registers[key].written_at < timestamp) registers[key] = {timestamp, value};
   };
+  const auto commit = [&](const Writes& writes) {
+    apply(writes, {clock + 1, node.id()});
+    const Json body = {{"type", "replicate"}, {"time", clock}, {"writes", writes}};
+    const auto ignore_reply = [](const RpcResult&) {};
+    for (const std::string& peer : node.peers())
+      node.rpc(peer, body, ignore_reply, {.attempts = RetryPolicy::unlimited});
+  };
 
   node.on("txn", [&](const Message& request) {
     auto txn = read_field<std::vector<MicroOp>>(request.body, "txn");
@@ -44,14 +51,8 @@ int main(int argc, char** argv) {
       else
         throw_malformed("txn", "may contain only reads and writes");
     }
+    if (!writes.empty()) commit(writes);
     node.reply(request, {{"type", "txn_ok"}, {"txn", txn}});
-    if (writes.empty()) return;
-
-    apply(writes, {clock + 1, node.id()});
-    const Json body = {{"type", "replicate"}, {"time", clock}, {"writes", writes}};
-    const auto ignore_reply = [](const RpcResult&) {};
-    for (const std::string& peer : node.peers())
-      node.rpc(peer, body, ignore_reply, {.attempts = RetryPolicy::unlimited});
   });
   node.on_peer("replicate", [&](const Message& request) {
     const Timestamp timestamp = {read_field<std::int64_t>(request.body, "time"), request.src};
