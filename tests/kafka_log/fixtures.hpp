@@ -7,6 +7,7 @@
 #include "kafka_log/shared_log/shared_log.hpp"
 #include "tests/testing/catch.hpp"
 #include "tests/testing/errors.hpp"
+#include "tests/testing/waiting.hpp"
 
 namespace glomers::shared_log {
 
