@@ -120,6 +120,19 @@ TEST_CASE_METHOD(Ends, "a stale NACK gets no catch-up, but a lost catch-up is se
   CHECK(b.link.receive(a.link.send()).size() == 3);
 }
 
+TEST_CASE_METHOD(Ends, "a NACK echoes the newest repair epoch, so that it is not taken as stale") {
+  a.send_new(1);
+  b.link.receive(a.send_new(2));
+  const LinkMessage with_nack = b.link.send();
+  b.link.receive(a.send_new(3));  // from the old epoch
+  a.link.receive(with_nack);
+  REQUIRE(a.link.send().kind == Kind::catch_up);  // lost
+  b.link.receive(a.send_new(4));                  // from the new epoch
+
+  a.link.receive(b.link.send());
+  CHECK(b.link.receive(a.link.send()).size() == 4);
+}
+
 TEST_CASE("B1: a message does not omit what an earlier incarnation of its receiver has sent") {
   End fresh(3);
   fresh.link.receive(End(4).send_new(1));
