@@ -37,9 +37,10 @@ std::optional<int> hops(const std::string& from, const std::string& to, const Ru
   return reached.contains(to) ? std::optional(reached.at(to)) : std::nullopt;
 }
 
-/// Whether the network has had time to deliver the write. That takes 2 s, or in a partition 5 s
-/// plus 4 s for each node that must relay the write. We add 20 mean latencies, and restart the
-/// clock whenever a link changes.
+/// Whether the network has had time to deliver the write. That takes 2 s without a partition. In a
+/// partition, it takes 1 s, plus for each link the time to replace a hub, or the time for a spoke
+/// to probe all its peers if that is longer. We add 20 mean latencies, and restart the clock
+/// whenever a link changes.
 bool must_see(const Op& read, const Op& write, const Run& run) {
   Time since = write.completed_at;
   Links cut;
@@ -50,7 +51,8 @@ bool must_see(const Op& read, const Op& write, const Run& run) {
   }
   const std::optional<int> distance = hops(write.node, read.node, run, cut);
   if (!distance) return false;
-  const Time time_bound = cut.empty() ? 2s : 5s + (*distance - 1) * 4s;
+  const Time per_link = std::max<Time>(4s, (std::ssize(run.options.node_ids()) - 1) * 1s);
+  const Time time_bound = cut.empty() ? 2s : 1s + *distance * per_link;
   return since + time_bound + glomers::from_ms(20 * run.options.latency_ms) <= read.invoked_at;
 }
 
