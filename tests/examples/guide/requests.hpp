@@ -2,6 +2,8 @@
 
 // Requests to one other node, and to all of them.
 
+#include <set>
+
 #include "glomers/node.hpp"
 
 namespace glomers {
@@ -26,6 +28,24 @@ inline void install_roll_call(Node& node) {
         if (!result.ok()) absent.push_back(peer);
       node.reply(request, {{"type", "roll_call_ok"}, {"absent", absent}});
     });
+  });
+}
+
+inline void install_notices(Node& node, std::set<std::string>& notices) {
+  node.on("announce", [&](const Message& request) {
+    const auto text = read_field<std::string>(request.body, "text");
+    for (const std::string& peer : node.peers()) {
+      const auto on_reply = [&node, peer, text](const RpcResult& result) {
+        if (result.ok()) node.log(peer + " has acknowledged " + text);
+      };
+      node.rpc(peer, {{"type", "notice"}, {"text", text}}, on_reply,
+               {.attempts = RetryPolicy::unlimited, .timeout = 300ms});
+    }
+    node.reply(request, {{"type", "announce_ok"}});
+  });
+  node.on_peer("notice", [&](const Message& request) {
+    notices.insert(read_field<std::string>(request.body, "text"));
+    node.reply(request, {{"type", "notice_ok"}});
   });
 }
 

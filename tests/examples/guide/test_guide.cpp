@@ -42,6 +42,22 @@ TEST_CASE("a roll call names the nodes that do not answer") {
   CHECK(c.request("n0", {{"type", "roll_call"}}).at("absent") == Json::array({"n2"}));
 }
 
+TEST_CASE("a notice is resent until it has crossed a partition, and no longer") {
+  std::set<std::string> notices;
+  TestCluster c(2, [&](Node& node) { install_notices(node, notices); });
+  c.isolate("n0");
+  c.request("n0", {{"type", "announce"}, {"text", "lunch"}});
+  c.run_for(1min);
+  CHECK(notices.empty());
+  c.heal();
+  c.run_for(3s);
+  CHECK(notices.contains("lunch"));
+  CHECK_THAT(c.log(), ContainsSubstring("n1 has acknowledged lunch"));
+  const auto messages = c.message_count();
+  c.run_for(1min);
+  CHECK(c.message_count() == messages);
+}
+
 TEST_CASE("each side of a partition finds a leader") {
   TestCluster c(4, install<Election>());
   c.split({"n0", "n1"});
