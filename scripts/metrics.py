@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
-"""metrics.py: keeps the tables of metrics in the challenges' READMEs up to date, by measuring the nodes
-in eddy's virtual time. With --check, it changes nothing, but fails if a metric is more than 10 % off."""
+"""metrics.py: keeps the tables of metrics in the challenges' READMEs, and the README's plot, up to date, by
+measuring the nodes in eddy's virtual time. It draws the plot with gnuplot, which it installs if necessary.
+With --check, it changes nothing and needs no gnuplot, but fails if a metric is more than 10 % off."""
 import argparse
 import collections
 import json
 import math
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -25,9 +27,9 @@ TABLES = {
     "broadcast": Table(
         "-w broadcast --rate 100 --latency 100 --node-count 25",
         ["msgs/op", "bytes/op", "stable-p50-ms", "stable-max-ms"],
-        [("Simple", "simple_broadcast", "-- --interval-ms 250"),
+        [("Simple", "simple_broadcast", ""),
          ("Optimized", "broadcast", ""),
-         ("Simple, `--delivery ideal`", "simple_broadcast", "--delivery ideal -- --interval-ms 250"),
+         ("Simple, `--delivery ideal`", "simple_broadcast", "--delivery ideal"),
          ("Optimized, `--delivery ideal`", "broadcast", "--delivery ideal"),
          ("Optimized, `--interval-ms 1300`", "broadcast", "-- --interval-ms 1300")]),
     "g_counter": Table(
@@ -54,6 +56,17 @@ TABLES = {
          ("Optimized", "txn_rw_register", ""),
          ("Serializable", "serializable_txn_rw_register", "")]),
 }
+
+PLOT = ROOT / "broadcast/tradeoff.svg"
+# The plot's SVG contains its measurements after this line, so that --check can compare them.
+PLOT_MARKER = "<metadata>scripts/metrics.py drew this plot from the following table.\n"
+PLOT_INTERVALS_MS = [50, 150, 250, 400, 600, 900]
+PLOT_TABLE = Table(
+    TABLES["broadcast"].options + " --delivery ideal",
+    ["stable-p50-ms", "msgs/op"],
+    [(f"{name} {interval_ms}", program, f"-- --interval-ms {interval_ms}")
+     for name, program in [("Simple", "simple_broadcast"), ("Optimized", "broadcast")]
+     for interval_ms in PLOT_INTERVALS_MS])
 
 
 def measure(eddy, program, options):
@@ -90,6 +103,25 @@ def tables_agree(shown, measured):
     return len(shown) == len(measured) and all(map(cells_agree, shown, measured))
 
 
+def split_at_table(path, marker):
+    """Returns the text up to the end of the marker, the table that follows it, and the rest."""
+    before, found, rest = path.read_text().partition(marker)
+    if not found:
+        sys.exit(f"metrics: {path} is missing the line {marker}")
+    table = re.match(r"(\|.*\n)*", rest)[0]
+    return before + marker, table, rest.removeprefix(table)
+
+
+def draw_plot(table):
+    """Returns the plot as SVG, given the measurements for PLOT_TABLE."""
+    if not shutil.which("gnuplot") and subprocess.run([ROOT / "scripts/setup.sh", "gnuplot-nox"]).returncode:
+        sys.exit("metrics: drawing the plot needs gnuplot")
+    rows = "".join(table.replace("|", " ").splitlines(keepends=True)[2:])
+    script = f"$data << END\n{rows}END\n" + PLOT.with_suffix(".gnuplot").read_text()
+    svg = subprocess.run(["gnuplot"], input=script, stdout=subprocess.PIPE, text=True, check=True).stdout
+    return svg.replace("</svg>", f"{PLOT_MARKER}{table}</metadata>\n</svg>")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--check", action="store_true", help="only compare the READMEs with the measurements")
@@ -100,18 +132,15 @@ def main():
         sys.exit("metrics: the build failed")
 
     stale = []
-    for challenge, table in TABLES.items():
-        readme = ROOT / challenge / "README.md"
-        before, marker, rest = readme.read_text().partition(MARKER)
-        if not marker:
-            sys.exit(f"metrics: {readme} is missing the line {MARKER}")
-        shown = re.match(r"(\|.*\n)*", rest)[0]
-        measured = measure_table((arguments.build or ROOT / "build").resolve(), challenge, table)
+    outputs = [(ROOT / challenge / "README.md", MARKER, table) for challenge, table in TABLES.items()]
+    for path, marker, table in [*outputs, (PLOT, PLOT_MARKER, PLOT_TABLE)]:
+        measured = measure_table((arguments.build or ROOT / "build").resolve(), path.parent.name, table)
+        before, shown, after = split_at_table(path, marker)
         if not arguments.check:
-            readme.write_text(before + marker + measured + rest.removeprefix(shown))
-            print(readme, measured, sep="\n")
+            path.write_text(draw_plot(measured) if path == PLOT else before + measured + after)
+            print(path, measured, sep="\n", flush=True)
         elif not tables_agree(shown, measured):
-            stale.append(f"{readme} shows\n{shown}but eddy measures\n{measured}\n")
+            stale.append(f"{path} shows\n{shown}but eddy measures\n{measured}\n")
     if stale:
         sys.exit("".join(stale) + "If that is intended, run scripts/metrics.py, and read the text around the tables.")
 
