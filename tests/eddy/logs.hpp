@@ -5,7 +5,7 @@
 
 #include <cctype>
 
-#include "tests/eddy/basics.hpp"
+#include "tests/eddy/text.hpp"
 
 namespace eddy {
 

@@ -2,7 +2,7 @@
 
 // The table of metrics, from which reports, --help and the check of --limits take names and units.
 
-#include "tests/eddy/basics.hpp"
+#include "tests/eddy/text.hpp"
 
 namespace eddy {
 
@@ -46,6 +46,13 @@ inline std::vector<Metric> metrics_of(const std::string& workload) {
       metrics.push_back(metric);
   }
   return metrics;
+}
+
+/// Computes a quantile as Jepsen does. The list must not be empty.
+inline double quantile(std::vector<double> numbers, double fraction) {
+  std::ranges::sort(numbers);
+  const auto index = static_cast<std::size_t>(fraction * static_cast<double>(numbers.size()));
+  return numbers[std::min(index, numbers.size() - 1)];
 }
 
 /// Prints a value with about three significant digits.

@@ -6,6 +6,11 @@
 
 namespace eddy {
 
+/// The node does not speak the lockstep protocol.
+struct NoLockstep : UsageError {
+  using UsageError::UsageError;
+};
+
 /// One incarnation of a node, whose process is killed when this object is destroyed. If the process
 /// exits or hangs, these methods or the loop throw NodeFailure.
 class NodeProcess {

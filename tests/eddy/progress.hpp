@@ -5,7 +5,7 @@
 #include <condition_variable>
 #include <iostream>
 
-#include "tests/eddy/basics.hpp"
+#include "tests/eddy/text.hpp"
 
 namespace eddy {
 
