@@ -52,9 +52,9 @@ class Investigation {
     const std::string& workload = run.options.workload;
     if (workload == "broadcast" && !finding.subject.is_null())
       follow_value(first, last);
-    else if (finding.kind == "wrong-sum" || finding.kind == "impossible-read")
+    else if (finding.kind == FindingKind::wrong_sum || finding.kind == FindingKind::impossible_read)
       follow_sum(last);
-    else if (finding.kind == "disagreement")
+    else if (finding.kind == FindingKind::disagreement)
       follow_writes();
     else
       follow_operations();
@@ -134,7 +134,7 @@ class Investigation {
 
   const Fault* blame_last_kill() {
     for (auto fault = run_.faults.rbegin(); fault != run_.faults.rend(); ++fault) {
-      if (fault->kind == "pause") continue;
+      if (fault->kind == FaultKind::pause) continue;
       const auto victim = std::ranges::find_first_of(fault->victims, ops_, {}, {}, &Op::node);
       if (victim == fault->victims.end() || !is_during_ops(fault->began_at)) continue;
       clauses_.push_back(*victim + " was killed at " + format_time(fault->began_at));
@@ -149,7 +149,7 @@ class Investigation {
     Spread spread(broadcast, run_, [&](const auto& sent) { return mentions_value(sent, value); });
     const Messages& path = spread.paths[read.node];
     show(path);
-    if (finding_.kind == "over-limit") return describe_path(broadcast, read, path);
+    if (finding_.kind == FindingKind::over_limit) return describe_path(broadcast, read, path);
 
     Messages& lost = spread.undelivered;
     if (!path.empty()) {
@@ -219,7 +219,7 @@ class Investigation {
   void follow_sum(const Op& read) {
     blame(service_calls_of(read), /*ignores_order=*/true);
     bool nodes_disagree = false;
-    if (finding_.kind == "wrong-sum") {
+    if (finding_.kind == FindingKind::wrong_sum) {
       nodes_disagree = describe_final_reads([](const Op& op) { return to_text(op.result); }) > 1;
       if (!show_lost_update()) show_ignored_error();
       for (const Op& op : run_.history)
@@ -344,7 +344,7 @@ class Investigation {
   /// Says what the node was waiting for, and whether it never replied again, as in a deadlock.
   void follow_timeout(const Op& op) {
     for (const Fault& fault : run_.faults)
-      if (fault.kind == "pause" && contains(fault.victims, op.node) &&
+      if (fault.kind == FaultKind::pause && contains(fault.victims, op.node) &&
           fault.overlaps(op.invoked_at, op.completed_at))
         clauses_.push_back(op.node + " was paused at " + format_time(fault.began_at));
     std::set<const MessageRecord*> answered;

@@ -49,7 +49,7 @@ class NodeProcess {
   void remember_input(const std::string& line);
 
   /// Throws NodeFailure, with the last inputs as details.
-  [[noreturn]] void fail(const std::string& kind, const std::string& what) const;
+  [[noreturn]] void fail(FindingKind kind, const std::string& what) const;
 
   Loop& loop_;
   const Options& options_;

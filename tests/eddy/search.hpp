@@ -7,7 +7,7 @@ namespace eddy {
 /// What the tests of a search have covered, not counting the tests run while shrinking.
 struct Coverage {
   std::map<Status, std::size_t> tests;
-  std::map<std::string, std::size_t> tests_by_fault;
+  std::map<FaultKind, std::size_t> tests_by_fault;
   std::map<std::string, std::set<double>> configs;  ///< the values of each option, by its unit
   std::size_t ops = 0;
   std::size_t messages = 0;

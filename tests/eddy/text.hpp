@@ -41,6 +41,16 @@ inline std::string join(const Strings& parts, const std::string& separator) {
   return line;
 }
 
+/// Defines an enum whose values have names for the user, with hyphens instead of underscores.
+#define NAMED_ENUM(Enum, ...)                                   \
+  enum class Enum { __VA_ARGS__ };                              \
+  inline Strings names_of(Enum) {                               \
+    return split(join(split(#__VA_ARGS__, "_"), "-"), ", ");    \
+  }                                                             \
+  inline std::string name_of(Enum value) {                      \
+    return names_of(value).at(static_cast<std::size_t>(value)); \
+  }
+
 /// Moves an index back to the first byte of its UTF-8 character.
 inline std::size_t start_of_character(const std::string& line, std::size_t index) {
   while (index > 0 && (line[index] & 0xc0) == 0x80) --index;

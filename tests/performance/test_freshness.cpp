@@ -138,7 +138,7 @@ TEST_CASE_METHOD(Fixture, "nodes that are not durable converge after kills, but 
   std::set<std::string> errors;
   for (int seed = 1; seed <= 60; ++seed) {
     const Run test = run(binary, text(faults, seed));
-    for (const Finding& error : test.verdict.errors) errors.insert(error.kind);
+    for (const Finding& error : test.verdict.errors) errors.insert(name_of(error.kind));
   }
   CHECK(errors == std::set<std::string>{workload == "broadcast" ? "lost" : "not-causal"});
 }

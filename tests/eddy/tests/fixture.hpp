@@ -27,7 +27,8 @@ struct Fixture {
   /// Returns the kind of the first error, or the status if there is no error.
   static std::string outcome(const Run& run) {
     const Verdict& verdict = run.verdict;
-    return verdict.errors.empty() ? name_of(verdict.status()) : verdict.errors.front().kind;
+    return verdict.errors.empty() ? name_of(verdict.status())
+                                  : name_of(verdict.errors.front().kind);
   }
 
   std::string outcome(const std::string& program, const std::string& line) const {
