@@ -18,6 +18,7 @@ class NodeProcess {
   struct Setup {
     std::string id;
     std::string directory;  ///< receives ID.log, and in lockstep ID.replay
+    std::string working_directory;
     std::function<void(const std::string& line)> on_output;
     Random random;    ///< only used in lockstep
     Time wall_clock;  ///< the node's initial time of day, in lockstep
@@ -54,7 +55,6 @@ class NodeProcess {
   Loop& loop_;
   const Options& options_;
   Setup setup_;
-  const std::string working_directory_ = std::filesystem::temp_directory_path();
   Process process_;
   std::deque<std::string> last_inputs_;
 };

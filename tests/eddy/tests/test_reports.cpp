@@ -131,13 +131,16 @@ TEST_CASE_METHOD(Reports, "a crash shows its signal, its last input, and the err
              ContainsSubstring("exited with status 3") && ContainsSubstring("oops"));
 }
 
-TEST_CASE_METHOD(Reports, "a node runs in the temporary directory, and an early exit says so") {
-  std::ofstream(directory + "/node") << "#!/bin/sh\npwd -P >&2; echo \"[$1]\" >&2";
+TEST_CASE_METHOD(Reports, "each test has an empty working directory, and warns about files in it") {
+  std::ofstream(directory + "/node") << "#!/bin/sh\npwd >&2; ls >&2; echo \"[$1]\" >&2; touch kept";
   std::filesystem::permissions(directory + "/node", std::filesystem::perms::owner_all);
-  CHECK(command("test -w echo --node-count 1 --seed 1 --bin node --store here -- ./a") == 1);
-  const std::filesystem::path temporary = std::filesystem::temp_directory_path();
-  CHECK(read("here/latest/n0.log") == canonical(temporary).string() + "\n[./a]\n");
-  CHECK_THAT(read("out"), ContainsSubstring("working directory is " + temporary.string()));
+  for (int i = 0; i < 2; ++i)
+    CHECK(command("test -w echo --node-count 1 --seed 1 --bin node --store here -- ./a") == 1);
+  const Strings log = split(read("here/latest/n0.log"), "\n");
+  CHECK(log == Strings{log.at(0), "[./a]"});
+  CHECK(!std::filesystem::exists(log[0]));
+  CHECK_THAT(read("out"),
+             ContainsSubstring("temporary directory") && ContainsSubstring("next run: kept."));
 
   std::ofstream(directory + "/node") << "#! /bin/nowhere -u\n";
   CHECK(command("test -w echo --bin node") == 254);
