@@ -1,7 +1,8 @@
 #pragma once
 
-// Picks the lines of a node's stderr log that may explain a failure. The last few lines rarely
-// help, because many nodes log every message, and stack traces are mostly library code.
+// Picks the lines of a node's stderr log that may explain a failure, in any language. We drop
+// logged messages, and then show the first and last mention of an error, and the end of the log.
+// Each mention comes with the indented lines around it, because that is how a stack trace looks.
 
 #include <cctype>
 
@@ -11,28 +12,36 @@ namespace eddy {
 
 class NodeLog {
  public:
-  /// Stack frames are shown relative to the directory, which must end with a slash.
-  explicit NodeLog(std::istream&& log, std::string directory = "")
-      : directory_(std::move(directory)) {
-    for (std::string line; std::getline(log, line);) add(line);
-    for (std::size_t i = 0; i < lines_.size(); ++i)
-      if (begins_stack_trace(lines_[i]) || is_frame(lines_[i])) traces_.push_back(take_trace(i));
+  /// Of the lines that differ only in numbers and in the message that they quote, keeps the last.
+  explicit NodeLog(std::istream&& log) {
+    std::map<std::string, std::size_t> last_by_label;
+    for (std::string line; std::getline(log, line);) {
+      if (contains(line, '{') && !is_frame(line) && !mentions_error(line)) {
+        const auto [last, is_new] = last_by_label.try_emplace(label_of(line), lines_.size());
+        if (!is_new) lines_[std::exchange(last->second, lines_.size())].clear();
+      }
+      lines_.push_back(abbreviate(line, 300));
+    }
+    std::erase(lines_, "");
+    for (std::size_t i = 0; i < lines_.size(); ++i) {
+      if (!mentions_error(lines_[i])) continue;
+      errors_.push_back(i);
+      if (!first_alarm_ && is_alarming(i)) first_alarm_ = i;
+    }
   }
 
-  // Each of these excerpts is empty if the log has no such lines. A line "..." marks a gap.
+  bool has_errors() const { return !errors_.empty(); }
 
-  /// Recognizes the stack traces of Python, Go, Rust, Node.js, Ruby, the JVM and the sanitizers.
-  Strings first_stack_trace() const { return traces_.empty() ? Strings() : quote(traces_[0]); }
+  /// Returns the first error that a correct node is unlikely to log, or nothing.
+  Strings first_alarm() const { return first_alarm_ ? quote(around(*first_alarm_)) : Strings(); }
 
-  Strings last_errors() const { return quote(find_errors()); }
-
-  /// Returns the log's tail, last errors, and last and first stack traces (often the root cause).
-  Strings ending() const {
-    LineNumbers numbers = find_errors();
-    if (!traces_.empty())
-      for (LineNumbers trace : {traces_.front(), traces_.back()}) numbers.merge(trace);
-    const std::size_t tail = std::min<std::size_t>(traces_.empty() ? 6 : 2, lines_.size());
-    for (std::size_t i = std::max(lines_.size() - tail, after_traces_); i < lines_.size(); ++i)
+  /// A line "..." marks a gap. An alarming error counts as the first, even after harmless errors.
+  Strings excerpt() const {
+    LineNumbers numbers;
+    if (has_errors())
+      for (const std::size_t i : {first_alarm_.value_or(errors_.front()), errors_.back()})
+        numbers.merge(around(i));
+    for (std::size_t i = lines_.size() - std::min(lines_.size(), end_lines); i < lines_.size(); ++i)
       numbers.insert(i);
     return quote(numbers);
   }
@@ -40,115 +49,68 @@ class NodeLog {
  private:
   using LineNumbers = std::set<std::size_t>;
 
-  /// Keeps only the letters, in lower case, so that timestamps and counters make no difference.
-  static std::string letters_of(const std::string& line) {
+  static constexpr std::size_t end_lines = 5;
+  static constexpr std::size_t max_gap_lines = 5;
+  static constexpr std::size_t max_trace_lines = 40;
+
+  /// Returns the letters in front of any quoted message, in lower case.
+  static std::string label_of(const std::string& line) {
     std::string letters;
-    for (const unsigned char c : line)
+    for (const unsigned char c : line.substr(0, line.find('{')))
       if (std::isalpha(c)) letters += static_cast<char>(std::tolower(c));
     return letters;
   }
 
-  static bool is_indented(const std::string& line) { return line[0] == ' ' || line[0] == '\t'; }
-
-  static bool looks_like_error(const std::string& line) {
-    return has_any(letters_of(line), {"error", "exception", "panic", "fatal", "warning", "assert",
-                                      "unhandled", "terminate"});
-  }
-
-  static bool begins_stack_trace(const std::string& line) {
-    return has_any(line, {"Traceback (most", "panic: ", "fatal error: ", "panicked at", "DATA RACE",
-                          "Sanitizer: ", ": runtime error: "}) &&
-           !line.starts_with("SUMMARY");
-  }
-
+  /// Whether the line is indented, and not merely to align a timestamp.
   static bool is_frame(const std::string& line) {
-    return is_indented(line) &&
-           has_any(line, {"  File \"", ".go:", "  at ", "\tat ", "\tfrom ", "  #"});
+    const std::size_t first = line.find_first_not_of(" \t");
+    return first > 0 && first != line.npos && !is_digit(line[first]);
   }
 
-  static bool is_library_frame(const std::string& line) {
-    return is_frame(line) && has_any(line, {"/lib/python",   "<frozen ",
-                                            "/pkg/mod/",     "/vendor/",
-                                            "/src/runtime/", "/src/internal/runtime/",
-                                            "/src/sync/",    "/internal/sync/",
-                                            "/src/reflect/", "/src/encoding/",
-                                            "/rustc/",       "/.cargo/",
-                                            "(node:",        "at node:",
-                                            "node_modules",  "at java.",
-                                            "/gems/",        "/include/c++/",
-                                            "sanitizer",     ".so.",
-                                            ".so+",          "sysdeps/"});
+  static bool mentions_error(const std::string& line) {
+    return !is_frame(line) && has_any(label_of(line), {"error", "exception", "traceback", "panic",
+                                                       "fatal", "assert", "terminate", "warning"});
   }
 
-  /// Whether the line merely records a message, unlike "No handler for {...}".
-  bool is_routine(const std::string& line) {
-    if (!line.ends_with('{') && !has_any(line, {"msg_id", "in_reply_to", "\"type\"", "'type'"}))
-      return false;
-    const std::string prefix = letters_of(line.substr(0, line.find('{')));
-    if (looks_like_error(prefix) || has_any(prefix, {"fail"})) return false;
-    const bool is_label = prefix.size() < 30 && has_any(prefix, {"receiv", "recv", "sent"});
-    return is_label || !prefixes_.insert(prefix).second;
+  bool precedes_frame(std::size_t i) const {
+    return i + 1 < lines_.size() && is_frame(lines_[i + 1]);
   }
 
-  void add(const std::string& line) {
-    if (line.find_first_not_of(" \t\r^~{}") == line.npos) return;
-    if (is_in_message_ && is_indented(line)) return;
-    const bool is_skipped = !is_indented(line) && is_routine(line);
-    is_in_message_ = is_skipped && line.ends_with('{');
-    if (is_skipped) return;
-    // Go and Rust print a function's name on its own line, above the location.
-    if (is_frame(line) && has_any(line, {".go:", ".rs:"}) && !lines_.empty()) lines_.pop_back();
-    lines_.push_back(abbreviate(line, 300));
+  /// Whether the error has a stack trace, is fatal, or was logged by our library.
+  bool is_alarming(std::size_t i) const {
+    const bool is_ours = has_any(lines_[i], {" ms n"}) &&
+                         has_any(lines_[i], {": error while handling ", ": error: "});
+    return precedes_frame(i) || has_any(label_of(lines_[i]), {"panic", "fatal"}) || is_ours;
   }
 
-  /// Returns the stack trace that begins at line `last`, and advances `last` to its end.
-  LineNumbers take_trace(std::size_t& last) {
-    // A trace without a heading, as in Node.js, has its error on the line before the first frame.
-    const std::size_t first = is_frame(lines_[last]) && last > 0 ? last - 1 : last;
-    for (std::size_t i = last + 1; i < lines_.size() && i <= last + 3; ++i) {
-      if (begins_stack_trace(lines_[i])) break;
-      if (is_frame(lines_[i]) || (i == last + 1 && is_indented(lines_[i]))) last = i;
+  /// Extends the error in both directions, to one line past the last frame of a stack trace. Some
+  /// languages put a few other lines between the frames, and some end the trace with the error.
+  LineNumbers around(std::size_t error) const {
+    LineNumbers numbers = {error};
+    for (const std::size_t step : {std::size_t(1), std::size_t(-1)}) {
+      LineNumbers gap;
+      for (std::size_t i = error + step; i < lines_.size(); i += step) {
+        if (gap.size() > max_gap_lines || numbers.size() >= max_trace_lines) break;
+        gap.insert(i);
+        if (is_frame(lines_[i]) || is_frame(lines_[i - step])) numbers.merge(gap);
+        if (mentions_error(lines_[i]) && !precedes_frame(i)) break;
+      }
     }
-    after_traces_ = last + 1;
-    std::vector<std::size_t> trace;
-    bool is_in_library = false;  // a frame includes the source lines that Python prints
-    for (std::size_t i = first; i <= last; ++i) {
-      if (is_frame(lines_[i]) || !is_indented(lines_[i]))
-        is_in_library = is_library_frame(lines_[i]);
-      if (!is_in_library) trace.push_back(i);
-    }
-    if (last + 1 < lines_.size()) trace.push_back(last + 1);  // the error, in Python and Rust
-    // The innermost frames come last in Python, but first elsewhere.
-    if (trace.size() > 10) trace.erase(trace.begin() + 5, trace.end() - 5);
-    return {trace.begin(), trace.end()};
-  }
-
-  LineNumbers find_errors() const {
-    LineNumbers errors;
-    std::set<std::string> distinct;
-    for (std::size_t i = lines_.size(); i-- > after_traces_ && errors.size() < 3;)
-      if (looks_like_error(lines_[i]) && distinct.insert(letters_of(lines_[i])).second)
-        errors.insert(i);
-    return errors;
+    return numbers;
   }
 
   Strings quote(const LineNumbers& numbers) const {
     Strings excerpt;
     for (const std::size_t i : numbers) {
       if (!excerpt.empty() && !numbers.contains(i - 1)) excerpt.push_back("...");
-      std::string& line = excerpt.emplace_back(lines_[i]);
-      const std::size_t path = is_frame(line) ? line.find(directory_) : line.npos;
-      if (path != line.npos && path == line.find('/')) line.erase(path, directory_.size());
+      excerpt.push_back(lines_[i]);
     }
     return excerpt;
   }
 
-  const std::string directory_;
-  Strings lines_;                   ///< the log without blank or routine lines
-  std::set<std::string> prefixes_;  ///< the texts seen so far in front of a logged message
-  bool is_in_message_ = false;      ///< whether a routine message continues on the next line
-  std::vector<LineNumbers> traces_;
-  std::size_t after_traces_ = 0;
+  Strings lines_;
+  std::vector<std::size_t> errors_;
+  std::optional<std::size_t> first_alarm_;
 };
 
 }  // namespace eddy

@@ -20,6 +20,10 @@ std::string text(const Parts&... parts) {
   return out.str();
 }
 
+inline bool is_digit(char c) {
+  return c >= '0' && c <= '9';
+}
+
 inline bool has_any(std::string_view line, std::initializer_list<const char*> words) {
   return std::ranges::any_of(words, [&](const char* word) { return line.find(word) != line.npos; });
 }

@@ -71,7 +71,7 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
   check(naive_txn, txn + "read-committed --latency-dist exponential", "^G1b.* was overtaken by");
 }
 
-TEST_CASE("a log excerpt keeps the node's own stack frames, but not library frames or messages") {
+TEST_CASE("a log excerpt has the error and its stack trace, even far from the end of the log") {
   // In this file, a blank line separates two logs, and a line to be quoted begins with +.
   std::ifstream examples(LOGS);
   std::string log;
@@ -83,13 +83,15 @@ TEST_CASE("a log excerpt keeps the node's own stack frames, but not library fram
       if (line[0] == '+') expected.push_back(line.substr(1));
       continue;
     }
-    Strings ending = NodeLog(std::istringstream(std::exchange(log, ""))).ending();
-    std::erase(ending, "...");
-    CHECK(ending == std::exchange(expected, {}));
-    ++count;
+    const NodeLog parsed(std::istringstream(std::exchange(log, "") + "0\n1\n2\n3\n4\n5\n6"));
+    CHECK(parsed.first_alarm().empty() == (++count == 5));
+    expected.insert(expected.end(), {"2", "3", "4", "5", "6"});
+    Strings excerpt = parsed.excerpt();
+    std::erase(excerpt, "...");
+    std::erase(excerpt, "0");
+    CHECK(excerpt == std::exchange(expected, {}));
   }
   CHECK(count == 5);
-  CHECK(NodeLog(std::istringstream("\tat /me/a.js:1"), "/me/").ending() == Strings{"\tat a.js:1"});
 }
 
 TEST_CASE_METHOD(Reports, "a stack trace and a busy machine are warnings", "[.slow]") {
@@ -97,7 +99,7 @@ TEST_CASE_METHOD(Reports, "a stack trace and a busy machine are warnings", "[.sl
       << greet << "read m; greet; read m; echo 'panic: 7' >&2; kill -STOP $PPID; sleep 6;"
       << "kill -CONT $PPID; cat >&2";
   command("test -w echo --node-count 1 --time-limit 1 --seed 1 --bin /bin/sh \"$PWD/node\"");
-  for (const char* words : {"has a stack trace.\n    panic: 7", "so busy", "must flush", "\nops "})
+  for (const char* words : {"has logged an error.\n    panic: 7", "busy", "must flush", "\nops "})
     CHECK_THAT(read("out"), ContainsSubstring(words));
 }
 
