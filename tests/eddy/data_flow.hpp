@@ -1,126 +1,174 @@
 #pragma once
 
-// Follows values and keys through the servers' messages. Every solution has its own message format,
-// so these functions search the text, and they miss data that a node has compressed or hashed.
+// Follows the clients' data through the servers' messages. Every solution has its own message
+// format, so we can only search the text. A match may be an unrelated number, such as a counter,
+// and therefore never proves that the data has arrived.
 
 #include "tests/eddy/run.hpp"
 
 namespace eddy {
 
-inline bool is_service(const std::string& id) {
-  return !id.starts_with('n');
+/// Returns the items that a broadcast, a send or a transaction has asked its node to store.
+inline std::vector<Item> items_sent(const Op& op) {
+  if (op.f == "broadcast") return {{nullptr, op.argument}};
+  if (op.f == "send") return {{op.argument[0], op.argument[1]}};
+  std::vector<Item> items;
+  if (op.f == "txn")
+    for (const Json& micro_op : op.argument)
+      if (micro_op[0] == "w") items.push_back({micro_op[1], micro_op[2]});
+  return items;
 }
 
-/// Whether `accept(text_before, next_character)` holds for any occurrence of the token.
-bool has_token(std::string_view json, const std::string& token, const auto& accept) {
-  for (std::size_t at = json.find(token, 1); at != json.npos; at = json.find(token, at + 1))
-    if (accept(json.substr(0, at), json[at + token.size()])) return true;
-  return false;
+/// Returns the items in the result of a broadcast's read, a poll or a transaction.
+inline std::vector<Item> items_returned(const Op& op) {
+  std::vector<Item> items;
+  if (op.ok("read") && op.result.is_array())
+    for (const Json& value : op.result) items.push_back({nullptr, value});
+  if (op.commit)
+    for (const auto& log : op.commit->polled.items())
+      for (const Json& record : log.value()) items.push_back({log.key(), record[1]});
+  if (op.ok("txn"))
+    for (const Json& micro_op : op.result)
+      if (micro_op[0] == "r" && !micro_op[2].is_null()) items.push_back({micro_op[1], micro_op[2]});
+  return items;
 }
 
-/// A small value often equals a counter by chance, so this ignores fields like "seq" or "n0".
-inline bool mentions_value(const MessageRecord& sent, const Json& value) {
-  return has_token(sent.fields, to_text(value), [](std::string_view before, char next) {
-    if (!contains(",]}\". "sv, next)) return false;
-    if (!before.ends_with("\":")) return contains(",[\" "sv, before.back());
-    const std::string_view name = before.substr(before.rfind('"', before.size() - 3));
-    const bool is_node = name.starts_with("\"n") && contains("0123456789"sv, name[2]);
-    return !is_node && !has_any(name, {"seq", "version", "clock", "count", "round", "hop", "ttl",
-                                       "id\"", "code", "index", "offset", "from", "epoch"});
-  });
+/// Whether the number occurs anywhere in the body, apart from the message ids. Null matches all.
+inline bool mentions(const MessageRecord& sent, const Json& number) {
+  return number.is_null() || contains(numbers_in(sent.type + sent.fields), unquoted(number));
 }
 
-/// The key may be part of a longer name, such as "log-9", but not of a node's name.
-inline bool mentions_key(const MessageRecord& sent, const Json& key) {
-  const std::string token = key.is_string() ? key.get<std::string>() : to_text(key);
-  return has_token(sent.fields, token, [&](std::string_view before, char next) {
-    const bool is_number = contains(":,["sv, before.back()) && contains(",]}"sv, next);
-    return !contains("0123456789"sv, before.back()) && !contains("0123456789"sv, next) &&
-           !before.ends_with("\"n") && !(is_number && key.is_string());
-  });
+inline bool mentions(const MessageRecord& sent, const Item& item) {
+  return mentions(sent, item.value) && mentions(sent, item.key);
 }
 
-struct Exchange {
-  const MessageRecord* request;
-  const MessageRecord* reply;
-};
-
-/// Returns the requests that were answered, in the order in which the replies were sent.
-inline std::vector<Exchange> exchanges_of(const Run& run) {
-  std::vector<Exchange> exchanges;
-  std::map<std::tuple<std::string, std::string, std::string>, const MessageRecord*> requests;
-  for (const MessageRecord& sent : run.messages) {
-    const auto request = requests.find({sent.dest, sent.src, sent.in_reply_to});
-    if (request != requests.end()) exchanges.push_back({request->second, &sent});
-    if (sent.is_request() || is_service(sent.dest))  // a service replies even without a msg_id
-      requests[{sent.src, sent.dest, sent.is_request() ? sent.msg_id : "null"}] = &sent;
-  }
-  return exchanges;
-}
-
-/// How the data of an operation has travelled from the operation's node to the other servers.
+/// The first messages that mention an item, on its way from an operation to the other servers.
 struct Spread {
-  Spread(const Op& origin, const Run& run, const auto& has_data) {
+  Spread(const Op& origin, const Item& item, const Run& run) {
     known_since[origin.node] = origin.invoked_at;
     for (const MessageRecord& sent : run.messages) {
-      if (!knows(sent.src, sent.sent_at) || knows(sent.dest, sent.arrived_at) || !has_data(sent))
+      if (sent.arrived_at == never || !knows(sent.src, sent.sent_at) ||
+          knows(sent.dest, sent.arrived_at) || !mentions(sent, item))
         continue;
-      if (sent.arrived_at == never) {
-        undelivered.push_back(&sent);
-        continue;
-      }
       known_since[sent.dest] = sent.arrived_at;
       paths[sent.dest] = paths[sent.src];
       paths[sent.dest].push_back(&sent);
     }
-    std::erase_if(undelivered, [&](auto* sent) { return knows(sent->dest, never); });
   }
 
-  bool knows(const std::string& server, Time time) const {
+  bool knows(const std::string& server, Time time = never) const {
     return known_since.contains(server) && known_since.at(server) <= time;
   }
 
   std::map<std::string, Time> known_since;
-  std::map<std::string, Messages> paths;  ///< the messages that first reached each server
-  Messages undelivered;                   ///< messages to servers that the data never reached
+  std::map<std::string, Messages> paths;  ///< by the server to which they lead
 };
 
-/// A lost update: a write to a service whose sender did not know the value that it replaced.
-struct BlindWrite {
-  const MessageRecord* write;
-  const MessageRecord* overwritten;
-  const MessageRecord* last_reply;  ///< the last reply that the sender got for this key, or null
-  std::string key;                  ///< the key and its service, as in "sum" in lin-kv
-};
-
-inline std::vector<BlindWrite> blind_writes_of(const std::vector<Exchange>& exchanges) {
-  using Version = std::pair<const MessageRecord*, Json>;  // a value, and a message that reveals it
-  std::map<std::string, Version> current;                 // by key
-  std::map<std::string, std::map<Time, Version>> heard;   // by node and key, then by arrival
-  std::set<std::string> read_keys;
-  std::vector<BlindWrite> writes;
-  for (const auto& [request, reply] : exchanges) {
-    const bool is_read = request->type == "read";
-    if (!is_service(reply->src) || (!is_read && reply->type == "error")) continue;
-    const std::string key = text(from_text(request->fields)["key"], " in ", reply->src);
-    const Json value =
-        from_text((is_read ? reply : request)->fields)[request->type == "cas" ? "to" : "value"];
-    std::map<Time, Version>& news = heard[request->src + key];
-    const auto later = news.upper_bound(request->sent_at);
-    const Version known = later == news.begin() ? Version() : std::prev(later)->second;
-    news[reply->arrived_at] = {reply, value};
-
-    auto& [last_write, old_value] = current[key];
-    // Nothing is lost if a node overwrites an initial 0, or raises its own total.
-    if (request->type == "write" && last_write && known.second != old_value && old_value != 0 &&
-        (request->src != last_write->src || value < old_value))
-      writes.push_back({request, last_write, known.first, key});
-    if (is_read) read_keys.insert(key);
-    if (!is_read && value != old_value) current[key] = {request, value};
+/// Says that no message to the reader's node had the value, if that is so. Nodes may compress their
+/// data, so this also says nothing unless the search finds every value that the reader did return.
+inline std::optional<std::string> describe_absence(const Json& value, const Op& reader,
+                                                   const Run& run) {
+  const std::string number = to_text(value);
+  std::set<std::string> numbers;
+  bool is_an_id = false;
+  for (const MessageRecord& sent : run.messages) {
+    if (sent.dest != reader.node) continue;
+    const std::string content = sent.type + sent.fields;
+    for (const std::string_view other : numbers_in(content)) numbers.emplace(other);
+    is_an_id |= contains(numbers_in(sent.msg_id + ' ' + sent.in_reply_to), number);
   }
-  // Some nodes write to a key that nobody reads, only to make their next read from seq-kv fresh.
-  std::erase_if(writes, [&](const BlindWrite& blind) { return !read_keys.contains(blind.key); });
-  return writes;
+  if (numbers.contains(number)) return std::nullopt;
+  for (const Op& op : run.history)
+    if (op.node == reader.node)
+      for (const Item& item : items_sent(op)) numbers.insert(to_text(item.value));
+  for (const Item& item : items_returned(reader))
+    if (!numbers.contains(unquoted(item.value))) return std::nullopt;
+  if (is_an_id)
+    return text("The servers' messages to ", reader.node, " never contained the number ", number,
+                ", except as a message id.");
+  return text("No message to ", reader.node, " from another server ever contained the number ",
+              number, '.');
+}
+
+/// Returns the first lost message among a request, its retries and their replies, or null if a
+/// reply arrived during the operation. A retry has the same content, and no other operation as its
+/// cause.
+inline const MessageRecord* unrepaired_loss(const MessageRecord& request, const Op& op,
+                                            const Run& run) {
+  std::set<std::string> ids;
+  const MessageRecord* lost = nullptr;
+  for (const MessageRecord& sent : run.messages) {
+    if (&sent < &request || !op.spans(sent.sent_at)) continue;
+    const bool is_attempt = sent.has_link_of(request) && sent.type == request.type &&
+                            sent.fields == request.fields && sent.cause.value_or(op.id) == op.id;
+    const bool is_reply =
+        sent.is_reply() && sent.dest == request.src && ids.contains(sent.in_reply_to);
+    if (is_reply && op.spans(sent.arrived_at)) return nullptr;
+    if (is_attempt) ids.insert(sent.msg_id);
+    if ((is_attempt || is_reply) && sent.is_lost() && !lost) lost = &sent;
+  }
+  return lost;
+}
+
+/// A request to a service, and its reply.
+struct Call {
+  const MessageRecord* request;
+  const MessageRecord* reply;
+  Json written = nullptr;  ///< null unless a write or a cas has succeeded
+};
+
+using Calls = std::vector<const Call*>;
+
+/// Returns the calls in the order in which they ran, by a name such as: "sum" in lin-kv.
+inline std::map<std::string, std::vector<Call>> calls_by_key(const Run& run) {
+  std::map<std::string, std::vector<Call>> calls;
+  for (const MessageRecord& reply : run.messages) {
+    if (!reply.request) continue;
+    const MessageRecord& request = run.messages[*reply.request];
+    Json fields = from_text(request.fields);
+    Call& call = calls[text(fields["key"], " in ", reply.src)].emplace_back(Call{&request, &reply});
+    if (reply.reply_source == ReplySource::stale_state) continue;  // it has changed nothing
+    if (reply.type == "write_ok") call.written = fields["value"];
+    if (reply.type == "cas_ok") call.written = fields["to"];
+  }
+  return calls;
+}
+
+/// A key in a service, as of the moment when a node computed an operation's result.
+struct Source {
+  std::string name;
+  Calls replies;  ///< those that the node had received, of which there is at least one
+  Calls writes;   ///< by any node
+
+  const MessageRecord& last_reply() const { return *replies.back()->reply; }
+};
+
+/// Returns the keys that the node asked for during the operation, or else before it, latest first.
+/// If the workload's `key` is 9, this includes "log-9" and "root", but not "log-8".
+inline std::vector<Source> sources_of(const Op& op, const Json& key,
+                                      const std::map<std::string, std::vector<Call>>& calls) {
+  const Time end = op.commit ? op.commit->sent_at : op.completed_at;
+  std::vector<Source> during;
+  std::vector<Source> before;
+  for (const auto& [name, list] : calls) {
+    const std::vector<std::string_view> numbers = numbers_in(name);
+    if (!key.is_null() && !numbers.empty() && !contains(numbers, unquoted(key))) continue;
+    const Source source = {name,
+                           where(list,
+                                 [&](const Call& call) {
+                                   return call.reply->dest == op.node &&
+                                          call.reply->arrived_at <= end;
+                                 }),
+                           where(list, [&](const Call& call) {
+                             return !call.written.is_null() && call.reply->sent_at <= end;
+                           })};
+    if (!source.replies.empty())
+      (op.spans(source.replies.back()->request->sent_at) ? during : before).push_back(source);
+  }
+  std::vector<Source>& sources = during.empty() ? before : during;
+  std::ranges::sort(sources, std::greater(),
+                    [](const Source& source) { return &source.last_reply(); });
+  return first_n(5, sources);
 }
 
 }  // namespace eddy

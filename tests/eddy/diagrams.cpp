@@ -237,7 +237,7 @@ std::string draw_latencies(const Run& run) {
 
   std::set<std::tuple<long, long, Outcome>> drawn;  // a long test has more points than pixels
   for (const Op& op : run.history) {
-    if (op.is_final || op.completed_at == never || op.f == "crash") continue;
+    if (op.is_final || op.completed_at == never || op.is_local()) continue;
     const double x = std::round(x_of(to_seconds(op.invoked_at)));
     const double y = std::round(y_of(std::log10(to_ms(op.completed_at - op.invoked_at + 1ns))));
     if (drawn.emplace(std::lround(x / 2), std::lround(y / 2), op.outcome).second)

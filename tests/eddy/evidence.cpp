@@ -1,8 +1,14 @@
 // Collects the part of a run that explains a finding.
 //
 // Most bugs have nothing to do with the network, and eddy cannot know why a node sent a message, so
-// it never guesses a cause. Instead it follows the finding's value or key through the messages, and
-// reports what it sees. It blames the network or a service only for faults that eddy injected.
+// it never guesses a cause. It shows the facts, and has one rule for each of four questions:
+//
+//   follow_item     Where did a value go, between the operation that sent it and a read?
+//   follow_number   What did the services tell the node about a sum, an offset or an id?
+//   follow_adds     Which messages did the counter's sum depend on?
+//   follow_failure  What did a request cause before it failed?
+//
+// A rule blames a fault only if the fault can explain the finding and nothing has made up for it.
 
 #include "tests/eddy/data_flow.hpp"
 #include "tests/eddy/trace.hpp"
@@ -10,199 +16,135 @@
 namespace eddy {
 namespace {
 
-constexpr std::size_t max_lines = 25;
 constexpr std::size_t max_ops = 7;
+constexpr std::size_t max_messages = 20;
 constexpr std::size_t max_faults = 3;
 
 /// Returns a phrase such as "n0's 'gossip' to n1".
 std::string name_of(const MessageRecord& sent) {
   const std::string noun = sent.type.empty() ? "message" : "'" + sent.type + "'";
-  return text(sent.src, "'s ", is_service(sent.src) ? "reply" : noun, " to ", sent.dest);
-}
-
-/// Returns the messages that arrived after a later message on the same link.
-std::set<const MessageRecord*> overtaken_among(const Messages& messages) {
-  std::set<const MessageRecord*> overtaken;
-  std::map<std::pair<std::string, std::string>, Time> first_arrivals;  // by link
-  for (auto sent = messages.rbegin(); sent != messages.rend(); ++sent) {
-    Time& first = first_arrivals.try_emplace({(*sent)->src, (*sent)->dest}, never).first->second;
-    if (first < (*sent)->arrived_at && (*sent)->arrived_at != never) overtaken.insert(*sent);
-    first = std::min(first, (*sent)->arrived_at);
-  }
-  return overtaken;
-}
-
-/// Returns what eddy has done to the message, as in "was stale", or "" if it has done nothing.
-std::string fault_of(const MessageRecord& sent, bool was_overtaken) {
-  if (sent.is_lost()) return "was lost " + cause_of_loss(sent);
-  if (sent.reply_source == ReplySource::stale_state) return "was stale";
-  if (sent.reply_source == ReplySource::injected_error) return "was an injected error";
-  if (sent.status == DeliveryStatus::duplicated) return "arrived twice";
-  return was_overtaken ? "was overtaken by a later message" : "";
+  return text(sent.src, "'s ", sent.request ? "reply" : noun, " to ", sent.dest);
 }
 
 class Investigation {
  public:
   Investigation(const Finding& finding, const Run& run)
       : finding_(finding), run_(run), details_(finding.details) {
+    if (finding.kind == FindingKind::runaway)
+      show(last_n(10, messages_where([](auto&) { return true; })));
+    if (finding.ops.empty()) return;
     for (const std::size_t id : finding.ops) show(run.history[id]);
-    if (ops_.empty()) return;
-    const Op& first = run.history[finding.ops.front()];
-    const Op& last = run.history[finding.ops.back()];
-    const std::string& workload = run.options.workload;
-    if (workload == "broadcast" && !finding.subject.is_null())
-      follow_value(first, last);
-    else if (finding.kind == FindingKind::wrong_sum || finding.kind == FindingKind::impossible_read)
-      follow_sum(last);
-    else if (finding.kind == FindingKind::disagreement)
-      follow_writes();
-    else
-      follow_operations();
-    if (first.has_timed_out) follow_timeout(first);
+    const Op& op = run.history[finding.ops.back()];
+    if (op.has_failed()) {
+      follow_failure(op);
+      return;
+    }
+    calls_ = calls_by_key(run);
+    for (const auto& [item, id] : finding.leads) follow_item(item, run.history[id]);
+    if (finding.leads.empty()) follow_number(op);
+    show_kills_before(op);
+    for (const Op* shown : ops_)
+      show_with_replies(messages_where([&](const MessageRecord& sent) {
+        return sent.cause == shown->id && !sent.is_reply() && mentions(sent, finding.key);
+      }));
   }
 
   Evidence conclude() {
-    Trace trace;
-    trace.ops = ops_;
-    if (run_.options.workload != "broadcast") trace.key = finding_.subject;
-    if (const Fault* const kill = blame_last_kill()) trace.faults.push_back(kill);
-    const std::size_t room = max_lines - 2 * ops_.size() - max_faults - 1;
-    for (const MessageRecord* sent : messages_)
-      if (trace.messages.size() < room && !contains(trace.messages, sent))
-        trace.messages.push_back(sent);
-    trace.omitted_messages =
-        std::set(messages_.begin(), messages_.end()).size() - trace.messages.size();
+    Trace trace = {ops_, first_n(max_messages, messages_), faults_};
+    trace.omitted_messages = messages_.size() - trace.messages.size();
+    trace.key = trace.focus = finding_.key;
+    if (trace.key.is_null() && !finding_.leads.empty()) trace.focus = finding_.leads[0].item.value;
     trace.add_faults(run_);
-    trace.faults.resize(std::min(trace.faults.size(), max_faults));
+    trace.faults = first_n(max_faults, trace.faults);
     std::ranges::sort(trace.messages);
-    const std::string clauses = clauses_.empty() ? "" : "; " + join(clauses_, ", and ");
-    return {finding_.problem + clauses + '.', details_, trace};
+    return {finding_.problem + (culprit_.empty() ? "" : "; " + culprit_) + '.', details_, trace};
   }
 
  private:
+  template <class Predicate>
+  Messages messages_where(Predicate predicate) const {
+    return where(run_.messages, predicate);
+  }
+
+  // The trace has limited room, so a rule shows its most important facts first.
+
   void show(const Op& op) {
     if (ops_.size() < max_ops && !contains(ops_, &op)) ops_.push_back(&op);
   }
 
-  void show(const Messages& messages) {
-    messages_.insert(messages_.end(), messages.begin(), messages.end());
+  void show(const MessageRecord& sent) {
+    if (shown_.insert(&sent).second) messages_.push_back(&sent);
   }
 
-  template <class Predicate>
-  Messages messages_where(Predicate predicate) const {
-    Messages messages;
-    for (const MessageRecord& sent : run_.messages)
-      if (predicate(sent)) messages.push_back(&sent);
-    return messages;
+  void show(const Call& call) {
+    show(*call.request);
+    show(*call.reply);
   }
 
-  /// Whether the time is between the start of the first operation and the end of the last.
-  bool is_during_ops(Time time) const {
-    return std::ranges::any_of(ops_, [&](const Op* op) { return op->invoked_at <= time; }) &&
-           std::ranges::any_of(ops_, [&](const Op* op) { return op->completed_at >= time; });
+  template <class Fact>
+  void show(const std::vector<const Fact*>& facts) {
+    for (const Fact* fact : facts) show(*fact);
   }
 
-  Messages with_replies(const Messages& messages) const {
-    std::set<const MessageRecord*> all(messages.begin(), messages.end());
-    for (const auto& [request, reply] : exchanges_)
-      if (all.contains(request)) all.insert(reply);
-    return {all.begin(), all.end()};
+  void show(const std::vector<Source>& sources) {
+    const std::size_t count = sources.size() == 1 ? 3 : 1;
+    for (const Source& source : sources) show(last_n(count, source.replies));
+    for (const Source& source : sources) show(last_n(count, source.writes));
   }
 
-  /// Returns the messages between the operation's node and the services while it was in progress.
-  Messages service_calls_of(const Op& op) const {
-    return with_replies(messages_where([&](const MessageRecord& sent) {
-      return sent.src == op.node && is_service(sent.dest) && op.spans(sent.sent_at);
-    }));
+  void show_with_replies(const Messages& requests) {
+    for (const MessageRecord* request : requests) {
+      show(*request);
+      if (!request->is_request() || messages_.size() > max_messages) continue;
+      show(first_n(1, messages_where([&](const MessageRecord& sent) {
+                     return &sent > request && sent.src == request->dest &&
+                            sent.dest == request->src && sent.in_reply_to == request->msg_id;
+                   })));
+    }
   }
 
-  /// Names and shows the first loss, or else the first other fault. Returns false if there is none.
-  bool blame(const Messages& suspects, bool ignores_order = false) {
-    const auto overtaken = overtaken_among(ignores_order ? Messages() : suspects);
-    Strings faults;
-    for (const MessageRecord* sent : suspects)
-      faults.push_back(fault_of(*sent, overtaken.contains(sent)));
-    const auto severity = [](auto& f) { return std::pair(has_any(f, {"lost"}), !f.empty()); };
-    const auto first = std::ranges::max_element(faults, {}, severity);
-    if (first == faults.end() || first->empty()) return false;
-    messages_.insert(messages_.begin(), suspects.begin()[first - faults.begin()]);
-    const auto others = std::ranges::count(faults, *first) - 1;
-    clauses_.push_back(name_of(*messages_[0]) + ' ' + *first +
-                       (others > 0 ? text(" (likewise for ", others, " more)") : ""));
+  /// Shows a lost message and the next messages on its link, because the bug may be in a retry.
+  /// If it is a service's reply, the retry is on the link of its request.
+  void show_loss(const MessageRecord& lost) {
+    show(lost);
+    const MessageRecord& earlier = lost.request ? run_.messages[*lost.request] : lost;
+    Messages next = messages_where([&](const MessageRecord& sent) {
+      return &sent >= &earlier && sent.has_link_of(earlier) &&
+             sent.is_reply() == earlier.is_reply();
+    });
+    show(first_n(4, next));
+    std::erase_if(next, [](const MessageRecord* sent) { return sent->is_lost(); });
+    show(first_n(1, next));
+  }
+
+  /// Continues the finding's sentence. Returns false if there already is a culprit.
+  bool blame(const std::string& culprit) {
+    if (!culprit_.empty()) return false;
+    culprit_ = culprit;
     return true;
   }
 
-  const Fault* blame_last_kill() {
-    for (auto fault = run_.faults.rbegin(); fault != run_.faults.rend(); ++fault) {
-      if (fault->kind == FaultKind::pause) continue;
-      const auto victim = std::ranges::find_first_of(fault->victims, ops_, {}, {}, &Op::node);
-      if (victim == fault->victims.end() || !is_during_ops(fault->began_at)) continue;
-      clauses_.push_back(*victim + " was killed at " + format_time(fault->began_at));
-      return &*fault;
-    }
-    return nullptr;
+  void blame_loss(const MessageRecord& lost) {
+    if (blame(name_of(lost) + " was lost " + cause_of_loss(lost))) show_loss(lost);
   }
 
-  /// Follows a value from its broadcast towards a read that has missed it.
-  void follow_value(const Op& broadcast, const Op& read) {
-    const Json& value = finding_.subject;
-    Spread spread(broadcast, run_, [&](const auto& sent) { return mentions_value(sent, value); });
-    const Messages& path = spread.paths[read.node];
-    show(path);
-    if (finding_.kind == FindingKind::over_limit) return describe_path(broadcast, read, path);
-
-    Messages& lost = spread.undelivered;
-    if (!path.empty()) {
-      const bool is_late = path.back()->arrived_at > read.completed_at;
-      clauses_.push_back((is_late ? "it arrived only later, in " : "it had arrived in ") +
-                         name_of(*path.back()));
-    } else if (read.node != broadcast.node) {
-      if (std::ranges::count(lost, read.node, &MessageRecord::dest) > 0)
-        std::erase_if(lost, [&](auto* sent) { return sent->dest != read.node; });
-      else
-        clauses_.push_back(text("no message to ", read.node, " ever contained the value"));
-      if (!blame(lost)) show_missed_chance(spread, read.node);
-      show(lost);
-      for (const auto& [server, other_path] : spread.paths) show(other_path);
-    }
-    blame(service_calls_of(read), /*ignores_order=*/true);
-    describe_final_reads(
-        [&](const Op& op) { return contains(op.result, value) ? "present" : "missing"; });
+  void blame_staleness(const Source& source) {
+    if (source.last_reply().reply_source == ReplySource::stale_state &&
+        blame(name_of(source.last_reply()) + " was stale"))
+      show(*source.replies.back());
   }
 
-  void describe_path(const Op& broadcast, const Op& read, const Messages& path) {
-    details_.push_back(text("The slowest value, ", finding_.subject,
-                            ", was still missing from the read ", read.name_and_node(), '.'));
-    if (path.empty()) return;
-    Time in_network{0};
-    for (const MessageRecord* sent : path) in_network += sent->arrived_at - sent->sent_at;
-    const Time handled_at = std::min(broadcast.completed_at, path[0]->sent_at);
-    const Time in_nodes = path.back()->arrived_at - handled_at - in_network;
-    details_.push_back(text("It took ", count_of(path.size(), "hop"), " to get there, with ",
-                            in_network / 1ms, " ms in the network and ", in_nodes / 1ms,
-                            " ms waiting in nodes."));
-  }
-
-  /// Shows a message that could have carried the value further, preferably to the reader, and the
-  /// previous message on the same link.
-  void show_missed_chance(const Spread& spread, const std::string& reader) {
-    const Messages chances = messages_where([&](const MessageRecord& sent) {
-      return spread.knows(sent.src, sent.sent_at) && !spread.knows(sent.dest, never) &&
-             !sent.is_reply();
+  /// A kill erases a node's memory, but we cannot know what was in it, so this blames nobody.
+  void show_kills_before(const Op& op) {
+    const Time begin = ops_.size() == 1 ? 0s : std::ranges::min(ops_, {}, &Op::id)->invoked_at;
+    faults_ = where(run_.faults, [&](const Fault& fault) {
+      return !fault.victims.empty() && fault.kind != FaultKind::pause && fault.began_at >= begin &&
+             fault.began_at <= op.completed_at;
     });
-    if (chances.empty()) return;
-    const auto* chance =
-        std::ranges::min(chances, {}, [&](auto* sent) { return sent->dest != reader; });
-    const Messages earlier = messages_where([&](const MessageRecord& sent) {
-      return &sent < chance && sent.src == chance->src && sent.dest == chance->dest &&
-             !sent.is_reply();
-    });
-    show(with_replies({chance, earlier.empty() ? chance : earlier.back()}));
   }
 
   /// Groups the nodes by what their final reads say, as in "Final reads: 7 on n0 n2; 5 on n1."
-  /// Returns the number of groups.
-  std::size_t describe_final_reads(const std::function<std::string(const Op&)>& describe) {
+  void describe_final_reads(const std::function<std::string(const Op&)>& describe) {
     std::map<std::string, std::set<std::pair<std::size_t, std::string>>> nodes_by_result;
     for (const Op& op : run_.history)
       if (op.is_final && op.ok()) nodes_by_result[describe(op)].emplace(op.node.size(), op.node);
@@ -212,178 +154,231 @@ class Investigation {
       for (const auto& [size, node] : nodes) groups.back() += ' ' + node;
     }
     if (!groups.empty()) details_.push_back("Final reads: " + join(groups, "; ") + '.');
-    return groups.size();
   }
 
-  /// A sum does not say which add is missing, so this looks for signs of the usual causes.
-  void follow_sum(const Op& read) {
-    blame(service_calls_of(read), /*ignores_order=*/true);
-    bool nodes_disagree = false;
-    if (finding_.kind == FindingKind::wrong_sum) {
-      nodes_disagree = describe_final_reads([](const Op& op) { return to_text(op.result); }) > 1;
-      if (!show_lost_update()) show_ignored_error();
-      for (const Op& op : run_.history)
-        if (op.is_final && ops_.size() + 2 < max_ops) show(op);
-    }
-    show(service_calls_of(read));
+  // Items.
 
-    // A node that gossips totals depends only on the last message from each peer.
-    const Messages received = messages_where([&](const MessageRecord& sent) {
-      return sent.dest == read.node && !is_service(sent.src) && sent.fields != "{}" &&
-             sent.sent_at < read.completed_at;
+  void follow_item(const Item& item, const Op& reader) {
+    const std::vector<Source> sources = sources_of(reader, item.key, calls_);
+    const Ops senders =
+        where(run_.history, [&](const Op& op) { return contains(items_sent(op), item); });
+    if (senders.empty()) return show(sources);
+    const Op& origin = *senders[0];
+    Spread spread(origin, item, run_);
+    show(origin);
+    show(spread.paths[reader.node]);
+    if (finding_.kind == FindingKind::over_limit)
+      return describe_latency(origin, spread.paths[reader.node], reader);
+    if (&origin == &reader || contains(items_returned(reader), item)) return show(sources);
+
+    // The reader misses the item.
+    const Ops earlier = where(run_.history, [&](const Op& op) {
+      return op.node == reader.node && op.precedes(reader) && contains(items_returned(op), item);
     });
-    std::map<std::string, const MessageRecord*> last_by_peer;
-    for (const MessageRecord* sent : received) last_by_peer[sent->src] = sent;
-    Messages last;
-    for (const auto& [peer, sent] : last_by_peer) last.push_back(sent);
-    if (nodes_disagree && !blame(last)) blame(received);
-    show(last);
+    if (!earlier.empty()) {
+      show(*earlier.back());
+      details_.push_back(text("Earlier, the ", earlier.back()->f, ' ',
+                              earlier.back()->name_and_node(), " still returned the value ",
+                              item.value, '.'));
+    } else if (reader.node != origin.node) {
+      follow_copies(item, spread, reader);
+    }
+    for (const Source& source : sources)
+      if (!source.writes.empty() && mentions(*source.writes.back()->request, item.value) &&
+          !mentions(source.last_reply(), item.value))
+        blame_staleness(source);
+    show(sources);
+    if (item.key.is_null())
+      describe_final_reads(
+          [&](const Op& op) { return contains(op.result, item.value) ? "present" : "missing"; });
   }
 
-  /// Shows a lost update. A node that overwrites its own write counts only if no fault was blamed.
-  bool show_lost_update() {
-    const auto is_own = [](const BlindWrite& w) { return w.write->src == w.overwritten->src; };
-    std::vector<BlindWrite> writes = blind_writes_of(exchanges_);
-    if (!clauses_.empty()) std::erase_if(writes, is_own);
-    if (writes.empty()) return false;
-    const BlindWrite blind = std::ranges::min(writes, {}, is_own);
-    clauses_.push_back(text(blind.write->src, "'s write to ", blind.key, " overwrote ",
-                            is_own(blind)
-                                ? "its own concurrent write"
-                                : blind.overwritten->src + "'s value without having read it"));
-    show({blind.overwritten, blind.write, blind.last_reply ? blind.last_reply : blind.write});
+  /// A chance is a message from a server with the item to the reader's node, or if there is none,
+  /// to any server without the item. A copy is a chance that mentions the item.
+  void follow_copies(const Item& item, const Spread& spread, const Op& reader) {
+    const auto is_chance = [&](const MessageRecord& sent) {
+      return spread.knows(sent.src, sent.sent_at) && sent.sent_at < reader.completed_at &&
+             (!sent.is_reply() || mentions(sent, item));
+    };
+    Messages chances =
+        messages_where([&](auto& sent) { return sent.dest == reader.node && is_chance(sent); });
+    if (chances.empty())
+      chances =
+          messages_where([&](auto& sent) { return !spread.knows(sent.dest) && is_chance(sent); });
+    Messages copies = chances;
+    std::erase_if(copies, [&](const MessageRecord* sent) { return !mentions(*sent, item); });
+
+    if (!copies.empty() && copies[0]->is_lost() && !spread.knows(reader.node, reader.completed_at))
+      blame_loss(*copies[0]);
+    show_with_replies(first_n(3, copies));
+    if (copies.empty() && !chances.empty())  // the first chance, and the message before it
+      show_with_replies(last_n(2, messages_where([&](const MessageRecord& sent) {
+                                 return &sent <= chances[0] && sent.has_link_of(*chances[0]) &&
+                                        !sent.is_reply();
+                               })));
+    if (spread.knows(reader.node)) return;
+    for (const auto& [server, path] : spread.paths) show(path);
+    if (const auto absence = describe_absence(item.value, reader, run_))
+      details_.push_back(*absence);
+  }
+
+  void describe_latency(const Op& origin, const Messages& path, const Op& read) {
+    details_.push_back(text("The slowest value, ", origin.argument,
+                            ", was still missing from the read ", read.name_and_node(), '.'));
+    if (path.empty() || path.back()->arrived_at < read.invoked_at) return;
+    Time in_network{0};
+    for (const MessageRecord* sent : path) in_network += sent->arrived_at - sent->sent_at;
+    const Time handled_at = std::min(origin.completed_at, path[0]->sent_at);
+    const Time in_nodes = path.back()->arrived_at - handled_at - in_network;
+    details_.push_back(text("The first messages with that number took ",
+                            count_of(path.size(), "hop"), " to get there, with ", in_network / 1ms,
+                            " ms in the network and ", in_nodes / 1ms, " ms waiting in nodes."));
+  }
+
+  // Numbers.
+
+  void follow_number(const Op& op) {
+    std::int64_t sum = 0;
+    for (const Op& add : run_.history)
+      if (add.ok("add")) sum += add.argument.get<std::int64_t>();
+    const bool is_low = finding_.kind == FindingKind::forgotten_commit ||
+                        (finding_.kind == FindingKind::wrong_sum && op.result < sum);
+
+    const std::vector<Source> sources = sources_of(op, finding_.key, calls_);
+    if (is_low) {
+      for (const Source& source : sources) blame_staleness(source);
+      for (const Source& source : sources)
+        if (describe_decrease(source)) break;
+    }
+    if (run_.options.workload == "g-counter") follow_adds(op, is_low);
+    show(sources);
+  }
+
+  /// Sums and committed offsets only grow, so this shows the last write that lowered such a number.
+  bool describe_decrease(const Source& source) {
+    const auto is_read = [](const Call* call) { return call->request->type == "read"; };
+    const auto is_lower = [](const Call* later, const Call* earlier) {
+      return later->written.is_number() && earlier->written.is_number() &&
+             later->written < earlier->written;
+    };
+    const auto found = std::adjacent_find(source.writes.rbegin(), source.writes.rend(), is_lower);
+    if (found == source.writes.rend() || std::ranges::none_of(source.replies, is_read))
+      return false;
+    const MessageRecord& write = *found[0]->request;
+    details_.push_back(text(write.src, "'s ", write.type, " lowered ", source.name, " from ",
+                            found[1]->written, " to ", found[0]->written, '.'));
+    show(Calls{found[1], found[0]});
+    show(last_n(1, where(calls_.at(source.name), [&](const Call& call) {
+                  return is_read(&call) && call.reply->dest == write.src &&
+                         call.reply->arrived_at <= write.sent_at;
+                })));
     return true;
   }
 
-  /// Shows the first add that was acknowledged although every cas during it had failed.
-  void show_ignored_error() {
-    std::map<std::string, std::map<Time, Exchange>> swaps;  // by node, then by when they ended
-    for (const auto& [request, reply] : exchanges_)
-      if (request->type == "cas") swaps[request->src][reply->arrived_at] = {request, reply};
-    for (const Op& op : run_.history) {
-      const auto begin = swaps[op.node].lower_bound(op.invoked_at);
-      const auto end = swaps[op.node].upper_bound(op.completed_at);
-      const auto has_failed = [&](const auto& swap) {
-        return swap.second.reply->type == "error" && op.spans(swap.second.request->sent_at);
-      };
-      if (!op.ok("add") || op.argument == 0 || begin == end || !std::all_of(begin, end, has_failed))
-        continue;
-      clauses_.push_back(op.name_and_node() + " was acknowledged although its cas had failed");
-      show(op);
-      return show(service_calls_of(op));
-    }
-  }
-
-  /// Shows each node's last write to a key on which the nodes disagree, and how it travelled.
-  void follow_writes() {
-    const Json& key = finding_.subject;
-    const auto value_in = [&](const Op& op, const char* function) {
-      Json value;
-      for (const Json& micro_op : op.ok() ? op.result : op.argument)
-        if (micro_op[0] == function && micro_op[1] == key) value = micro_op[2];
-      return value;
-    };
-    const Ops reads = ops_;
-    std::map<std::string, const Op*> last_writes;  // by node
-    for (const Op& op : run_.history) {
-      if (op.outcome == Outcome::fail || value_in(op, "w").is_null()) continue;
-      last_writes[op.node] = &op;
-      for (const Op* read : reads)
-        if (value_in(*read, "r") == value_in(op, "w")) show(op);
-    }
-    for (const Op* read : reads)
-      if (last_writes.contains(read->node)) show(*last_writes[read->node]);
-
-    Messages copies;
-    for (const Op* write : Ops(ops_.begin() + std::ssize(reads), ops_.end())) {
-      Spread spread(*write, run_, [&, value = value_in(*write, "w")](const auto& sent) {
-        return mentions_key(sent, key) && mentions_value(sent, value);
-      });
-      for (const Op* read : reads) {
-        Messages& path = spread.paths[read->node];
-        for (const MessageRecord* sent : spread.undelivered)
-          if (sent->dest == read->node) path.push_back(sent);
-        if (path.empty() && read->node != write->node)
-          details_.push_back(
-              text("No message to ", read->node, " contained the write of ", write->name(), '.'));
-        copies.insert(copies.end(), path.begin(), path.end());
-      }
-    }
-    std::ranges::sort(copies);
-    blame(copies);
-    show(copies);
-  }
-
-  /// Whether the message could have affected an operation, or carried data from one to another.
-  bool could_matter(const MessageRecord& sent) const {
-    const bool is_one_node = std::ranges::count(ops_, ops_[0]->node, &Op::node) == std::ssize(ops_);
-    const bool is_call = is_one_node || is_service(sent.dest);
-    bool follows_an_op = false;
-    for (const Op* op : ops_) {
-      if (is_call && op->spans(sent.sent_at) && (sent.src == op->node || sent.dest == op->node))
-        return true;
-      follows_an_op |= sent.src == op->node && sent.sent_at >= op->invoked_at;
-    }
-    return follows_an_op && is_during_ops(sent.sent_at) && run_.options.workload != "unique-ids" &&
-           std::ranges::count(ops_, sent.dest, &Op::node) > 0;
-  }
-
-  void follow_operations() {
-    const Json& key = finding_.subject;
-    const Messages messages = with_replies(messages_where([&](const MessageRecord& sent) {
-      return could_matter(sent) && (key.is_null() || (!sent.is_reply() && mentions_key(sent, key)));
-    }));
-    // A single operation waits only for requests and replies, and not for one-way gossip.
-    Messages suspects = messages;
-    if (ops_.size() == 1)
-      std::erase_if(suspects, [](auto* sent) { return !sent->is_request() && !sent->is_reply(); });
-    blame(suspects);
-    show(messages);
-  }
-
-  /// Says what the node was waiting for, and whether it never replied again, as in a deadlock.
-  void follow_timeout(const Op& op) {
-    for (const Fault& fault : run_.faults)
-      if (fault.kind == FaultKind::pause && contains(fault.victims, op.node) &&
-          fault.overlaps(op.invoked_at, op.completed_at))
-        clauses_.push_back(op.node + " was paused at " + format_time(fault.began_at));
-    std::set<const MessageRecord*> answered;
-    for (const Exchange& exchange : exchanges_) answered.insert(exchange.request);
-    const Messages unanswered = messages_where([&](const MessageRecord& sent) {
-      return sent.src == op.node && sent.is_request() && !answered.contains(&sent) &&
-             op.spans(sent.sent_at) && op.spans(sent.arrived_at);
+  /// A sum does not say which add is wrong. Unless the services have explained the sum, this shows
+  /// the last add whose messages went wrong in a way that fits, and the last message of each peer.
+  void follow_adds(const Op& read, bool is_low) {
+    if (finding_.kind == FindingKind::wrong_sum)
+      describe_final_reads([](const Op& op) { return to_text(op.result); });
+    if (!messages_.empty()) return;
+    const bool is_behind = is_low && std::ranges::any_of(run_.history, [&](const Op& op) {
+                             return op.is_final && op.ok() && op.result > read.result;
+                           });
+    const Messages suspects = messages_where([&](const MessageRecord& sent) {
+      const Op* const add = sent.cause ? &run_.history[*sent.cause] : nullptr;
+      if (!add || add->f != "add" || add->argument == 0 || read.precedes(*add)) return false;
+      if (is_behind) return sent.dest == read.node && sent.is_lost() && !sent.is_reply();
+      if (is_low) return sent.type == "error" && is_last_word(sent, *add);
+      return sent.status == DeliveryStatus::duplicated || (sent.is_reply() && sent.is_lost()) ||
+             sent.reply_source == ReplySource::injected_error;
     });
-    if (!unanswered.empty()) {
-      details_.push_back(name_of(*unanswered[0]) + " arrived, but got no reply with its msg_id.");
-      messages_.insert(messages_.begin(), unanswered[0]);
+    for (const MessageRecord* suspect : last_n(1, suspects)) {
+      show(run_.history[*suspect->cause]);
+      show(*suspect);
+      if (suspect->is_lost()) show_loss(*suspect);
     }
 
-    const Op* last_answered = nullptr;
-    for (const Op& other : run_.history)
-      if (other.node == op.node && other.completed_at != never && other.f != "crash" &&
-          !other.has_timed_out)
-        last_answered = &other;
-    if (!last_answered) {
-      const bool is_silent = std::ranges::count(run_.messages, op.node, &MessageRecord::src) == 0;
-      details_.push_back(op.node + " answered no operation in time.");
-      if (is_silent) details_.back() += " "s + silence_hint;
-    } else if (last_answered->id < op.id) {
-      details_.push_back(
-          text(op.node, " answered no operation after ", last_answered->name(), '.'));
-      const Op* stuck = std::ranges::find(last_answered + 1, &op, op.node, &Op::node);
-      show(*last_answered);
-      show(*stuck);
-      if (clauses_.empty()) blame(service_calls_of(*stuck), /*ignores_order=*/true);
-      show(service_calls_of(*last_answered));
+    std::map<std::string, const MessageRecord*> last_by_peer;
+    for (const MessageRecord& sent : run_.messages)
+      if (sent.dest == read.node && !sent.request && sent.fields != "{}" &&
+          sent.sent_at < read.completed_at && (is_behind || !sent.is_lost()))
+        last_by_peer[sent.src] = &sent;
+    for (const auto& [peer, sent] : last_by_peer) {
+      if (sent->is_lost()) blame_loss(*sent);
+      show(*sent);
     }
+  }
+
+  /// Whether the node acknowledged the operation after this input, without sending anything else.
+  bool is_last_word(const MessageRecord& input, const Op& op) const {
+    return op.ok() && op.spans(input.arrived_at) &&
+           std::ranges::none_of(run_.messages, [&](const MessageRecord& sent) {
+             return sent.sent_at >= input.arrived_at && sent.sent_at <= op.completed_at &&
+                    sent.src == op.node;
+           });
+  }
+
+  // Failed requests.
+
+  /// If types of request have stopped succeeding on the node, also follows their first failure.
+  void follow_failure(const Op& op) {
+    std::map<std::string, std::size_t> last_successes;  // by type of request
+    for (const Op& other : run_.history)
+      if (other.node == op.node)
+        for (const std::string& type : other.successes()) last_successes[type] = other.id;
+    if (op.has_timed_out && last_successes.empty() && run_.messages.empty() && run_.faults.empty())
+      details_.push_back(silence_hint);
+
+    const Ops failures = where(run_.history, [&](const Op& other) {
+      const auto success = last_successes.find(other.last_request());
+      return other.node == op.node && other.has_failed() && success != last_successes.end() &&
+             success->second < other.id;
+    });
+    std::size_t last_success = 0;
+    for (const Op* failure : failures)
+      last_success = std::max(last_success, last_successes[failure->last_request()]);
+    if (failures.size() > 1 && contains(failures, &op)) {
+      details_.push_back(text("On ", op.node, ", no ", requests_of(failures), " after #",
+                              last_success, " succeeded."));
+      show(run_.history[last_success]);
+      follow_request(*failures[0]);
+    }
+    follow_request(op);
+  }
+
+  void follow_request(const Op& op) {
+    const Messages caused = messages_where([&](const MessageRecord& sent) {
+      return sent.cause == op.id && op.spans(sent.sent_at) &&
+             (!op.commit || sent.sent_at >= op.commit->sent_at);
+    });
+    if (op.has_timed_out) {
+      // A short pause cannot explain a timeout, but even a short crash loses the request.
+      for (const Fault& fault : run_.faults) {
+        const Time overlap =
+            std::min(fault.ended_at, op.completed_at) - std::max(fault.began_at, op.invoked_at);
+        const bool is_pause = fault.kind == FaultKind::pause;
+        const Time needed = is_pause ? (op.completed_at - op.invoked_at) / 2 : 0s;
+        if (!contains(fault.victims, op.node) || overlap < needed) continue;
+        if (blame(text(op.node, is_pause ? " was paused at " : " was killed at ",
+                       format_time(fault.began_at))))
+          faults_.push_back(&fault);
+      }
+      for (const MessageRecord* sent : last_n(max_messages, caused))
+        if (const auto* lost = sent->is_request() ? unrepaired_loss(*sent, op, run_) : nullptr)
+          blame_loss(*lost);
+    }
+    show(op);
+    show_with_replies(caused);
   }
 
   const Finding& finding_;
   const Run& run_;
-  const std::vector<Exchange> exchanges_ = exchanges_of(run_);
+  std::map<std::string, std::vector<Call>> calls_;
   Ops ops_;
   Messages messages_;
-  Strings clauses_;  ///< these continue the finding's sentence
+  std::set<const MessageRecord*> shown_;  ///< the same, for a quick search
+  std::vector<const Fault*> faults_;
+  std::string culprit_;
   Strings details_;
 };
 

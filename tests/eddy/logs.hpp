@@ -13,13 +13,21 @@ namespace eddy {
 class NodeLog {
  public:
   /// Of the lines that differ only in numbers and in the message that they quote, keeps the last.
-  explicit NodeLog(std::istream&& log) {
+  /// Frames are shown relative to the directory, which must end with a slash.
+  explicit NodeLog(std::istream&& log, const std::string& directory = "") {
     std::map<std::string, std::size_t> last_by_label;
+    bool is_in_message = false;  // JavaScript prints an object on several lines
     for (std::string line; std::getline(log, line);) {
-      if (contains(line, '{') && !is_frame(line) && !mentions_error(line)) {
+      if (is_in_message && (is_frame(line) || line == "}")) continue;
+      const bool is_message = contains(line, '{') && !is_frame(line) && !mentions_error(line);
+      is_in_message = is_message && line.ends_with('{');
+      if (is_message) {
         const auto [last, is_new] = last_by_label.try_emplace(label_of(line), lines_.size());
         if (!is_new) lines_[std::exchange(last->second, lines_.size())].clear();
       }
+      if (const auto path = line.find(directory);
+          is_frame(line) && path == line.find('/') && path != line.npos)
+        line.erase(path, directory.size());
       lines_.push_back(abbreviate(line, 300));
     }
     std::erase(lines_, "");
@@ -76,10 +84,12 @@ class NodeLog {
     return i + 1 < lines_.size() && is_frame(lines_[i + 1]);
   }
 
-  /// Whether the error has a stack trace, is fatal, or was logged by our library.
+  /// Whether the error has a stack trace, is fatal, or was logged by our library. The library also
+  /// logs the timeouts and injected errors of RPCs, but those happen to correct nodes too.
   bool is_alarming(std::size_t i) const {
     const bool is_ours = has_any(lines_[i], {" ms n"}) &&
-                         has_any(lines_[i], {": error while handling ", ": error: "});
+                         has_any(lines_[i], {": error while handling ", ": error: "}) &&
+                         !has_any(lines_[i], {": no reply from ", ": injected"});
     return precedes_frame(i) || has_any(label_of(lines_[i]), {"panic", "fatal"}) || is_ours;
   }
 
@@ -91,8 +101,9 @@ class NodeLog {
       LineNumbers gap;
       for (std::size_t i = error + step; i < lines_.size(); i += step) {
         if (gap.size() > max_gap_lines || numbers.size() >= max_trace_lines) break;
+        if (label_of(lines_[i]) == label_of(lines_[error])) break;  // the same error again
         gap.insert(i);
-        if (is_frame(lines_[i]) || is_frame(lines_[i - step])) numbers.merge(gap);
+        if (i == error + 1 || is_frame(lines_[i]) || is_frame(lines_[i - step])) numbers.merge(gap);
         if (mentions_error(lines_[i]) && !precedes_frame(i)) break;
       }
     }

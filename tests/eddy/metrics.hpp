@@ -32,7 +32,7 @@ inline const std::map<std::string, Strings> operations_by_workload = {
     {"unique-ids", {"generate"}},
     {"broadcast", {"broadcast", "read"}},
     {"g-counter", {"add", "read"}},
-    {"kafka", {"send", "poll", "assign"}},
+    {"kafka", {"send", "poll", "list_committed_offsets"}},
     {"txn-rw-register", {"txn"}}};
 
 /// Returns the metrics that a test of this workload can measure, in the order of the table.

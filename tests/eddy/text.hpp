@@ -61,11 +61,56 @@ inline std::size_t start_of_character(const std::string& line, std::size_t index
   return index;
 }
 
-/// Shortens a text to about `max_size` bytes by cutting out its middle.
-inline std::string abbreviate(const std::string& line, std::size_t max_size = 100) {
+/// Returns the runs of digits in JSON text, except for those in the name of a node, such as "n3".
+inline std::vector<std::string_view> numbers_in(std::string_view json) {
+  std::vector<std::string_view> numbers;
+  for (std::size_t begin = 0, end = 0; begin < json.size(); begin = ++end) {
+    while (end < json.size() && is_digit(json[end])) ++end;
+    if (end > begin && !json.substr(0, begin).ends_with("\"n"))
+      numbers.push_back(json.substr(begin, end - begin));
+  }
+  return numbers;
+}
+
+/// Returns a string without its quotes, and any other value as JSON text.
+inline std::string unquoted(const Json& json) {
+  return json.is_string() ? json.get<std::string>() : to_text(json);
+}
+
+/// Shortens a text to about `max_size` bytes by cutting out its middle, but keeps the first
+/// occurrence of the number `focus`. It does not cut within a number of up to 20 digits.
+inline std::string abbreviate(const std::string& line, std::size_t max_size = 100,
+                              const Json& focus = nullptr) {
   if (line.size() <= max_size) return line;
-  return line.substr(0, start_of_character(line, max_size * 2 / 3)) + " ... " +
-         line.substr(start_of_character(line, line.size() - max_size / 3));
+  const auto boundary = [&line](std::size_t index) {
+    for (int i = 0; i < 20 && index > 1 && is_digit(line[index]) && is_digit(line[index - 1]); ++i)
+      --index;
+    return start_of_character(line, index);
+  };
+  const std::size_t head = boundary(max_size * 2 / 3);
+  const std::size_t tail = boundary(line.size() - max_size / 3);
+  std::string middle = " ... ";
+  const std::vector<std::string_view> numbers = numbers_in(line);
+  if (const auto found = std::ranges::find(numbers, unquoted(focus)); found != numbers.end()) {
+    const auto begin = static_cast<std::size_t>(found->data() - line.data());
+    if (begin >= head && begin < tail)
+      middle +=
+          line.substr(begin - 1, boundary(std::min(begin + 25, tail)) - (begin - 1)) + " ... ";
+  }
+  return line.substr(0, head) + middle + line.substr(tail);
+}
+
+/// Shortens a message field by field, so that a long value cannot push out a short key.
+inline std::string abbreviate_json(const Json& json, std::size_t max_size = 100,
+                                   const Json& focus = nullptr) {
+  const std::string whole = to_text(json);
+  if (whole.size() <= max_size || !json.is_object() || json.size() > 10 || max_size < 100)
+    return abbreviate(whole, max_size, focus);
+  Strings fields;
+  for (const auto& field : json.items())
+    fields.push_back(to_text(field.key()) + ':' +
+                     abbreviate_json(field.value(), max_size / 2, focus));
+  return '{' + join(fields, ",") + '}';
 }
 
 /// Returns a phrase such as "1 test" or "2 tests".

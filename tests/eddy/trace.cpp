@@ -3,7 +3,7 @@
 namespace eddy {
 namespace {
 
-/// Removes the other keys from the argument or the result of a poll, an assign or a final read.
+/// Removes the other keys from the argument or the result of an operation on many keys.
 Json only_key(const Json& key, const Op& op, const Json& json) {
   if (key.is_null() || op.f == "send" || (op.f == "txn" && !op.is_final)) return json;
   if (json.is_object())
@@ -14,11 +14,25 @@ Json only_key(const Json& key, const Op& op, const Json& json) {
   return items;
 }
 
-Trace::Line line_of(const MessageRecord& sent, bool is_verbatim) {
+/// Prints an operation's argument or result, after a space.
+std::string value_of(const Op& op, const Json& json, const Trace& trace) {
+  if (json.is_null()) return "";
+  if (trace.is_verbatim) return ' ' + to_text(json);
+  const Json kept = only_key(trace.key, op, json);
+  const std::size_t others = json.size() - kept.size();
+  return ' ' + abbreviate_json(kept, 100, trace.focus) +
+         (others == 0 ? "" : " and " + count_of(others, "other key"));
+}
+
+Trace::Line line_of(const MessageRecord& sent, const Trace& trace) {
   Trace::Line line = {sent.sent_at, text("    ", sent.src, " -> ", sent.dest), &sent};
-  if (!is_verbatim && !sent.type.empty()) line.text += ' ' + sent.type;
-  if (is_verbatim || sent.fields != "{}")
-    line.text += ' ' + (is_verbatim ? sent.body() : abbreviate(sent.fields));
+  if (trace.is_verbatim) {
+    line.text += ' ' + sent.body();
+  } else {
+    if (!sent.type.empty()) line.text += ' ' + sent.type;
+    if (sent.fields != "{}")
+      line.text += ' ' + abbreviate_json(from_text(sent.fields), 100, trace.focus);
+  }
   if (sent.reply_source == ReplySource::stale_state) line.text += ", STALE";
   if (sent.status == DeliveryStatus::duplicated) line.text += ", DUPLICATED";
   if (sent.is_lost())
@@ -46,31 +60,40 @@ void Trace::add_faults(const Run& run) {
     for (const Fault& fault : run.faults)
       if (fault.overlaps(begin, end) && !contains(faults, &fault)) faults.push_back(&fault);
   };
-  for (const MessageRecord* sent : messages) add_those_during(sent->sent_at, sent->sent_at);
-  for (const Op* op : ops) add_those_during(op->invoked_at, op->completed_at);
+  for (const MessageRecord* sent : messages)
+    if (sent->status != DeliveryStatus::delivered ||
+        sent->reply_source == ReplySource::injected_error)
+      add_those_during(sent->sent_at, sent->sent_at);
+  for (const Op* op : ops)
+    if (op->has_failed()) add_those_during(op->invoked_at, op->completed_at);
 }
 
 std::vector<Trace::Line> Trace::lines() const {
-  const auto value = [&](const Op& op, const Json& json) {
-    if (json.is_null()) return std::string();
-    const std::string whole = eddy::to_text(only_key(key, op, json));
-    return ' ' + (is_verbatim ? whole : abbreviate(whole));
-  };
   std::vector<Line> lines;
   for (const Fault* fault : faults) {
     const std::string end =
         fault->ended_at == never ? "" : ", until " + format_time(fault->ended_at);
     lines.push_back({fault->began_at, fault->description + end, fault});
   }
-  for (const Op* op : ops)
-    lines.push_back(
-        {op->invoked_at, op->name_and_node() + ": " + op->f + value(*op, op->argument), op});
-  for (const MessageRecord* sent : messages) lines.push_back(line_of(*sent, is_verbatim));
+  const auto add = [&](const Op* op, Time time, const std::string& words,
+                       const Json& value = nullptr) {
+    lines.push_back({time, op->name_and_node() + ": " + words + value_of(*op, value, *this), op});
+  };
   for (const Op* op : ops) {
-    if (op->completed_at == never) continue;
-    const char* const failure = op->outcome == Outcome::fail ? "failed, " : "unknown, ";
-    const std::string end = op->ok() ? "ok" + value(*op, op->result) : failure + op->error();
-    lines.push_back({op->completed_at, op->name_and_node() + ": " + end, op});
+    const char* const local =
+        op->f == "crash" ? "the client restarts" : "the client rewinds the logs";
+    add(op, op->invoked_at, op->is_local() ? local : op->first_request(), op->argument);
+    if (!op->commit) continue;
+    add(op, op->commit->sent_at, "ok", op->commit->polled);
+    add(op, op->commit->sent_at, op->last_request(), op->commit->offsets);
+  }
+  for (const MessageRecord* sent : messages) lines.push_back(line_of(*sent, *this));
+  for (const Op* op : ops) {
+    if (op->has_failed())
+      add(op, op->completed_at,
+          (op->outcome == Outcome::fail ? "failed, " : "unknown, ") + op->error());
+    else if (op->ok() && !op->is_local())
+      add(op, op->completed_at, "ok", op->commit ? Json() : op->result);
   }
   std::ranges::stable_sort(lines, {}, &Line::time);
   return lines;

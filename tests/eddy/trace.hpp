@@ -18,9 +18,10 @@ struct Trace {
   std::vector<const Fault*> faults;
   std::size_t omitted_messages = 0;  ///< messages that did not fit
   Json key = nullptr;                ///< if set, an operation on many keys shows only this key
+  Json focus = nullptr;              ///< a number that a shortened value must keep
   bool is_verbatim = false;          ///< whether to keep message ids and long values
 
-  /// Adds the faults that were in force during the messages or the operations, in that order.
+  /// Adds the faults that were in force during the affected messages or the failed operations.
   void add_faults(const Run& run);
 
   /// Returns the lines in order of time. Each operation has a line for its start and its end.
@@ -31,7 +32,7 @@ struct Trace {
 struct Evidence {
   std::string summary;  ///< one sentence with the finding's problem and the main observations
   Strings details;      ///< the finding's own details, followed by further observations
-  Trace trace;          ///< at most 25 lines
+  Trace trace;          ///< about 30 lines at most
 };
 
 Evidence evidence_for(const Finding& finding, const Run& run);  // in evidence.cpp

@@ -97,7 +97,7 @@ Message from_line(std::string_view line) {
   Json json = from_text(line);
   if (!json.is_object() || !json["src"].is_string() || !json["dest"].is_string() ||
       !json["body"].is_object())
-    throw std::invalid_argument("a line that is missing src, dest or body");
+    throw std::invalid_argument("a line without the strings src and dest and the object body");
   json.erase("id");
   if (json.size() > 3)
     throw std::invalid_argument("a line with fields other than src, dest and body");

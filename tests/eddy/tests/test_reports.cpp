@@ -43,32 +43,35 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
   };
   const std::string sample = "tests/eddy/tests/sample_node";
   const std::string naive_txn = "txn_rw_register/naive_txn_rw_register";
-  check(sample, "-w broadcast --seed 2 --nemesis duplicate value",
-        R"(; no message to n1 ever contained the value\.\n.*missing on n0 n1; present on n2)");
+  check(
+      sample, "-w broadcast --seed 2 --nemesis duplicate value",
+      R"(on n1\.\n *No message to n1 from another server ever contained the number.*\n.*missing on n0 n1; present on n2)");
   check(sample, "-w broadcast --node-count 2 --seed 2 values",
-        R"(arrived in n0's 'gossip' to n1[^]*n1 gossip \{"values":0\},[^]*'value' is missing)");
-  check(sample, "-w broadcast --node-count 2 --seed 2 n0", "no message to n1 ever contained");
-  check("broadcast/naive_broadcast", "-w broadcast --latency 12000 --delivery ideal --quiescent",
-        "^lost.*; it arrived only later, in n.'s 'replicate'");
+        R"(on n1\.\n *Final[^]*n1 gossip \{"values":0\},[^]*logged-error[^]*'value' is missing)");
   check("broadcast/naive_broadcast", "-w broadcast --nemesis loss", "was lost by the network");
   check("broadcast/simple_broadcast", "-w broadcast --nemesis kill --strict --nemesis-interval 1",
-        "^lost.* was killed at");
+        R"(^lost[^;\n]*\n[^]* s  kill n)");
   check("broadcast/simple_broadcast", "-w broadcast --latency 100 --limits msgs<9,stable-max-ms<9",
         R"(by type: ack \d+, gossip \d+[^]*took 2 hops[^]*OVER the limit[^]*OVER the limit)");
   check("echo/echo", "-w echo --nemesis pause --time-limit 30", "within 5 s; n. was paused at");
   check("broadcast/naive_broadcast", "-w broadcast --latency 99 --limits stable-max-ms<1",
         "and 0 ms waiting in nodes");
   check("g_counter/naive_g_counter", "-w g-counter --latency 10",
-        R"(was stale, and n.'s write to "sum" in seq-kv overwrote n.'s value.*\n *Final reads)");
-  check(sample, "-w g-counter", "was acknowledged although its cas had failed");
-  check(sample, "-w g-counter --node-count 1",
-        R"(^warning: timeout.*\n.*'help' to lin-kv arrived, but got no[^]*warning: unchecked)");
+        R"(was stale\.\n *n.'s write lowered "sum" in seq-kv from \d+ to \d+\.\n *Final reads)");
+  check(sample, "-w g-counter",
+        R"((#\d+) on n.: add [1-4]\n.* cas .*\n.* error .*\n.*\1 on n.: ok)");
+  check(
+      sample, "-w g-counter --node-count 1",
+      R"(^warning: timeout.*\n *On n0, no read after #\d+ succeeded[^]*lin-kv help[^]*warning: unchecked)");
   check("kafka_log/naive_kafka_log", "-w kafka --latency 50",
-        R"(^inconsistent-offsets.*on n.\.\n\n(.*(: ok|"9").*\n){6}\n)");
+        R"(^inconsistent-offsets.*on n.\.\n\n(.*(: ok|"9").*\n)+\n)");
+  check("g_counter/simple_g_counter", "-w g-counter --node-count 25 --rate 1",
+        R"(many-messages: .* per operation\.\n *Messages by type: \w+ \d+)");
   const std::string txn = "-w txn-rw-register --latency 100 --consistency-models ";
   check(naive_txn, txn + "read-uncommitted --strict",
         R"(^disagreement.*Key (\d+) [^;\n]*\n[^]*"write":\["w",\1,[^]*ok \[\["r",\1,\d+\]\])");
-  check(naive_txn, txn + "read-committed --latency-dist exponential", "^G1b.* was overtaken by");
+  check(naive_txn, txn + "read-committed --latency-dist exponential",
+        R"(^G1b[^;\n]*\n[^]* replicate )");
 }
 
 TEST_CASE("a log excerpt has the error and its stack trace, even far from the end of the log") {
@@ -84,14 +87,15 @@ TEST_CASE("a log excerpt has the error and its stack trace, even far from the en
       continue;
     }
     const NodeLog parsed(std::istringstream(std::exchange(log, "") + "0\n1\n2\n3\n4\n5\n6"));
-    CHECK(parsed.first_alarm().empty() == (++count == 5));
+    CHECK(parsed.first_alarm().empty() == (++count == 6));
     expected.insert(expected.end(), {"2", "3", "4", "5", "6"});
     Strings excerpt = parsed.excerpt();
     std::erase(excerpt, "...");
     std::erase(excerpt, "0");
     CHECK(excerpt == std::exchange(expected, {}));
   }
-  CHECK(count == 5);
+  CHECK(count == 6);
+  CHECK(NodeLog(std::istringstream("\tat /me/a.js:1"), "/me/").excerpt() == Strings{"\tat a.js:1"});
 }
 
 TEST_CASE_METHOD(Reports, "a stack trace and a busy machine are warnings", "[.slow]") {
@@ -99,7 +103,7 @@ TEST_CASE_METHOD(Reports, "a stack trace and a busy machine are warnings", "[.sl
       << greet << "read m; greet; read m; echo 'panic: 7' >&2; kill -STOP $PPID; sleep 6;"
       << "kill -CONT $PPID; cat >&2";
   command("test -w echo --node-count 1 --time-limit 1 --seed 1 --bin /bin/sh \"$PWD/node\"");
-  for (const char* words : {"has logged an error.\n    panic: 7", "busy", "must flush", "\nops "})
+  for (const char* words : {"has logged an error.\n    panic: 7", "busy", "flush stdout", "\nops "})
     CHECK_THAT(read("out"), ContainsSubstring(words));
 }
 
@@ -171,7 +175,7 @@ TEST_CASE_METHOD(Reports, "a failed cas quotes a fraction as the node wrote it")
 }
 
 TEST_CASE_METHOD(Reports, "a node that does not flush its output is told so", "[.slow]") {
-  CHECK_THAT(explain_script("cat >&2"), ContainsSubstring("no output.\n    A node must flush"));
+  CHECK_THAT(explain_script("cat >&2"), ContainsSubstring("no output.\n    A node must reply"));
   CHECK_THAT(explain_script("read m; greet; cat >&2", "-w broadcast"), ContainsSubstring("flush"));
 }
 
@@ -230,7 +234,7 @@ TEST_CASE_METHOD(Reports, "the report has both diagrams, escapes text and fits a
                  ContainsSubstring("shaded: faults") && !ContainsSubstring("<script"));
   CHECK_THAT(read("diagram.svg"), ContainsSubstring("LOST in a partition"));
 
-  failed.messages.assign(50, {"n0", "n1", "gossip", std::string(200, 'x'), 10s});
+  failed.messages.assign(50, {"n0", "n1", "gossip", to_text({{"x", std::string(200, 'x')}}), 10s});
   for (std::size_t i = 0; i < 20; ++i) failed.messages[i].dest = text('n', i);
   failed.verdict = {};
   save(failed, "eddy");

@@ -1,0 +1,173 @@
+// Tests what eddy shows and whom it blames, on small runs that are written by hand.
+
+#include "tests/eddy/report.hpp"
+#include "tests/eddy/workloads/workload.hpp"
+#include "tests/testing/catch.hpp"
+
+using namespace eddy;
+
+namespace {
+
+/// Builds a run in which each event comes a second after the last. Values are JSON text.
+struct Story {
+  Story() {
+    run.options.bin = "node";
+    run.history.reserve(10);  // so that references stay valid
+    run.messages.reserve(10);
+  }
+
+  Op& op(const char* node, const char* f, const char* argument, const char* result = "null") {
+    return run.history.emplace_back(Op{.f = f,
+                                       .argument = from_text(argument),
+                                       .id = run.history.size(),
+                                       .node = node,
+                                       .invoked_at = now += 1s,
+                                       .completed_at = now + 1ms,
+                                       .outcome = Outcome::ok,
+                                       .result = from_text(result)});
+  }
+
+  MessageRecord& send(const char* src, const char* dest, const char* type, const char* fields,
+                      bool is_lost = false) {
+    now += 1s;
+    return run.messages.emplace_back(
+        MessageRecord{src, dest, type, fields, now, is_lost ? never : now + 1ms,
+                      is_lost ? DeliveryStatus::dropped : DeliveryStatus::delivered});
+  }
+
+  /// Returns the reply of seq-kv.
+  MessageRecord& call(const char* node, const std::string& type, const char* fields,
+                      const char* reply = "{}") {
+    send(node, "seq-kv", type.c_str(), fields);
+    MessageRecord& sent = send("seq-kv", node, (type + "_ok").c_str(), reply);
+    sent.request = run.messages.size() - 2;
+    return sent;
+  }
+
+  std::string checked_as(const std::string& workload) {
+    run.options.workload = workload;
+    run.verdict = {};
+    make_workload(run.options)->check(run.history, run.verdict);
+    return explain(run);
+  }
+
+  /// Lets the first operation time out.
+  std::string timed_out() {
+    Op& first = run.history[0];
+    first.outcome = Outcome::info;
+    first.has_timed_out = true;
+    first.completed_at = now;
+    run.options.workload = "kafka";
+    run.verdict.errors = {make_finding(FindingKind::no_success, "Failed", {&first})};
+    return explain(run);
+  }
+
+  Run run;
+  Time now{0};
+};
+
+auto says(const std::string& words) {
+  return ContainsSubstring(words);
+}
+
+}  // namespace
+
+TEST_CASE_METHOD(Story, "eddy says that no message had a value only if no field contains it") {
+  op("n0", "broadcast", "7");
+  MessageRecord& gossip = send("n0", "n1", "gossip", R"({"from":"n7","values":[17]})");
+  Op& read = op("n1", "read", "null", "[]");
+  CHECK_THAT(checked_as("broadcast"),
+             says("No message to n1 from another server ever contained the number 7."));
+  gossip.msg_id = "7";
+  CHECK_THAT(checked_as("broadcast"), says("the number 7, except as a message id"));
+  SECTION("a counter suppresses the sentence") {
+    gossip.src = GENERATE("n0", "n2");
+    gossip.fields = R"({"seq":7})";
+  }
+  SECTION("so does a value that came in some encoding") {
+    read.result = Json::array({8});
+  }
+  CHECK_THAT(checked_as("broadcast"), !says("contained") && !says("arrived"));
+}
+
+TEST_CASE_METHOD(Story, "a loss is blamed with its retry, unless the retry had the value") {
+  op("n0", "broadcast", "7");
+  send("n0", "n1", "gossip", R"({"v":7})", /*is_lost=*/true);
+  MessageRecord& retry = send("n0", "n1", "gossip", R"({"v":32767})");
+  op("n1", "read", "null", "[]");
+  CHECK_THAT(checked_as("broadcast"), says("to n1 was lost") && says(R"({"v":32767})"));
+  retry.fields = R"({"v":7})";
+  CHECK_THAT(checked_as("broadcast"), !says("was lost"));
+}
+
+TEST_CASE_METHOD(Story, "a loss is not blamed if the node had the value and then forgot it") {
+  op("n0", "broadcast", "7");
+  send("n0", "n1", "gossip", R"({"v":7})", /*is_lost=*/true);
+  op("n1", "read", "null", "[7]");
+  op("n1", "read", "null", "[]");
+  CHECK_THAT(checked_as("broadcast"), says("#1 on n1: ok [7]") && !says("was lost"));
+}
+
+TEST_CASE_METHOD(Story, "a stale reply can explain a sum that is too low, but not too high") {
+  op("n0", "add", "5");
+  call("n0", "write", R"({"key":"sum","value":5})");
+  call("n1", "cas", R"({"from":0,"key":"sum","to":0})").reply_source = ReplySource::stale_state;
+  call("n1", "read", R"({"key":"sum"})", R"({"value":0})").reply_source = ReplySource::stale_state;
+  Op& read = op("n1", "read", "null", "0");
+  read.is_final = true;
+  CHECK_THAT(checked_as("g-counter"),
+             says("to n1 was stale") && says("seq-kv write") && !says("lowered"));
+  read.result = 6;
+  CHECK_THAT(checked_as("g-counter"), !says("was stale"));
+}
+
+TEST_CASE_METHOD(Story,
+                 "a timeout shows what it caused, and blames only a loss that was not repaired") {
+  op("n0", "assign", R"(["9"])");
+  MessageRecord& request = send("n0", "seq-kv", "read", R"({"key":9})", /*is_lost=*/true);
+  request.msg_id = "1";
+  request.cause = 0;
+  send("n0", "n1", "foreign", "{}").cause = 1;
+  MessageRecord& reply = call("n0", "read", R"({"key":9})");
+  reply.reply_source = ReplySource::stale_state;
+  now += 1s;
+  CHECK_THAT(timed_out(), says("was lost") && says("list_committed_offsets") && !says("foreign"));
+  run.messages[2].msg_id = reply.in_reply_to = "2";
+  CHECK_THAT(timed_out(), says("Failed.\n"));
+}
+
+TEST_CASE_METHOD(Story, "a finding about Kafka's messages shows their sends, and the commit") {
+  op("n0", "send", R"(["9", 1])", "0");
+  op("n0", "send", R"(["9", 2])").outcome = Outcome::info;
+  Op& poll = op("n0", "poll", R"({"8": 0, "9": 0})", R"({"9": [[0, 2]]})");
+  poll.commit = Commit{now, poll.result, {{"9", 0}}};
+  CHECK_THAT(checked_as("kafka"), says(R"(send ["9",2])") &&
+                                      says(R"(poll {"9":0} and 1 other key)") &&
+                                      says(R"(commit_offsets {"9":0})"));
+}
+
+TEST_CASE_METHOD(Story, "a pause explains a timeout only if it lasted long enough") {
+  op("n0", "poll", "{}");
+  now += 5s;
+  run.faults = {{FaultKind::pause, "pause n0", 0s, 2s, {}, {"n0"}}};
+  CHECK_THAT(timed_out(), !says("was paused"));
+  run.faults[0].ended_at = 5s;
+  CHECK_THAT(timed_out(), says("was paused"));
+}
+
+TEST_CASE_METHOD(Story, "a runaway shows its last messages") {
+  send("n0", "n1", "gossip", "{}");
+  run.options.workload = "echo";
+  run.verdict.add_error(FindingKind::runaway, "Too many");
+  CHECK_THAT(explain(run), says("n0 -> n1 gossip"));
+}
+
+TEST_CASE("a shortened message keeps its short fields, and the number in question") {
+  std::vector<int> list(100);
+  std::iota(list.begin(), list.end(), 1000);
+  const std::string shortened =
+      abbreviate_json({{"from", list}, {"key", "k"}, {"to", list}}, 100, 1050);
+  CHECK_THAT(shortened,
+             says(R"(1099],"key":"k","to":[1000)") && says(",1050,") && says("1005, ..."));
+  CHECK(shortened.size() < 200);
+}
