@@ -110,6 +110,11 @@ inline const MessageRecord* unrepaired_loss(const MessageRecord& request, const 
   return lost;
 }
 
+/// Returns the key of a request to a service.
+inline Json key_of(const MessageRecord& request) {
+  return from_text(request.fields).value("key", Json());
+}
+
 /// A request to a service, and its reply.
 struct Call {
   const MessageRecord* request;

@@ -44,14 +44,19 @@ class Investigation {
     if (finding.leads.empty()) follow_number(op);
     show_kills_before(op);
     for (const Op* shown : ops_)
-      show_with_replies(messages_where([&](const MessageRecord& sent) {
+      show(messages_where([&](const MessageRecord& sent) {
         return sent.cause == shown->id && !sent.is_reply() && mentions(sent, finding.key);
       }));
   }
 
   Evidence conclude() {
-    Trace trace = {ops_, first_n(max_messages, messages_), faults_};
-    trace.omitted_messages = messages_.size() - trace.messages.size();
+    Trace trace = {ops_, messages_, faults_};
+    if (!trace.lines().empty() && messages_.size() < run_.messages.size()) {
+      const auto lost = std::ranges::count_if(run_.messages, &MessageRecord::is_lost);
+      trace.footnote =
+          text("(An excerpt. trace.txt has ", count_of(run_.messages.size(), "message"),
+               " between servers", lost > 0 ? text(", ", lost, " of them lost") : "", ".)");
+    }
     trace.key = trace.focus = finding_.key;
     if (trace.key.is_null() && !finding_.leads.empty()) trace.focus = finding_.leads[0].item.value;
     trace.add_faults(run_);
@@ -72,14 +77,27 @@ class Investigation {
     if (ops_.size() < max_ops && !contains(ops_, &op)) ops_.push_back(&op);
   }
 
+  /// Half of an exchange would mislead: a reply does not name its key, and an error without its
+  /// retry looks as if the node had ignored the error. So this also shows the rest of the exchange.
   void show(const MessageRecord& sent) {
-    if (shown_.insert(&sent).second) messages_.push_back(&sent);
+    if (messages_.size() >= max_messages || contains(messages_, &sent)) return;
+    messages_.push_back(&sent);
+    if (sent.request) show(run_.messages[*sent.request]);
+    if (sent.is_request()) show_next(sent, [&](const auto& next) { return next.answers(sent); });
+    if (!sent.request || sent.type != "error") return;
+    const MessageRecord& failed = run_.messages[*sent.request];
+    show_next(sent, [&](const MessageRecord& next) {
+      return next.has_link_of(failed) && key_of(next) == key_of(failed);
+    });
   }
 
-  void show(const Call& call) {
-    show(*call.request);
-    show(*call.reply);
+  void show_next(const MessageRecord& after,
+                 const std::function<bool(const MessageRecord&)>& fits) {
+    const MessageRecord* const end = run_.messages.data() + run_.messages.size();
+    if (const auto* next = std::find_if(&after + 1, end, fits); next != end) show(*next);
   }
+
+  void show(const Call& call) { show(*call.reply); }
 
   template <class Fact>
   void show(const std::vector<const Fact*>& facts) {
@@ -90,17 +108,6 @@ class Investigation {
     const std::size_t count = sources.size() == 1 ? 3 : 1;
     for (const Source& source : sources) show(last_n(count, source.replies));
     for (const Source& source : sources) show(last_n(count, source.writes));
-  }
-
-  void show_with_replies(const Messages& requests) {
-    for (const MessageRecord* request : requests) {
-      show(*request);
-      if (!request->is_request() || messages_.size() > max_messages) continue;
-      show(first_n(1, messages_where([&](const MessageRecord& sent) {
-                     return &sent > request && sent.src == request->dest &&
-                            sent.dest == request->src && sent.in_reply_to == request->msg_id;
-                   })));
-    }
   }
 
   /// Shows a lost message and the next messages on its link, because the bug may be in a retry.
@@ -177,9 +184,9 @@ class Investigation {
     });
     if (!earlier.empty()) {
       show(*earlier.back());
-      details_.push_back(text("Earlier, the ", earlier.back()->f, ' ',
-                              earlier.back()->name_and_node(), " still returned the value ",
-                              item.value, '.'));
+      details_.push_back(text("Before ", reader.name(), ", the last ", reader.f, " on ",
+                              reader.node, " that returned the value ", item.value, " was ",
+                              earlier.back()->name(), '.'));
     } else if (reader.node != origin.node) {
       follow_copies(item, spread, reader);
     }
@@ -210,12 +217,11 @@ class Investigation {
 
     if (!copies.empty() && copies[0]->is_lost() && !spread.knows(reader.node, reader.completed_at))
       blame_loss(*copies[0]);
-    show_with_replies(first_n(3, copies));
+    show(first_n(3, copies));
     if (copies.empty() && !chances.empty())  // the first chance, and the message before it
-      show_with_replies(last_n(2, messages_where([&](const MessageRecord& sent) {
-                                 return &sent <= chances[0] && sent.has_link_of(*chances[0]) &&
-                                        !sent.is_reply();
-                               })));
+      show(last_n(2, messages_where([&](const MessageRecord& sent) {
+                    return &sent <= chances[0] && sent.has_link_of(*chances[0]) && !sent.is_reply();
+                  })));
     if (spread.knows(reader.node)) return;
     for (const auto& [server, path] : spread.paths) show(path);
     if (const auto absence = describe_absence(item.value, reader, run_))
@@ -368,7 +374,7 @@ class Investigation {
           blame_loss(*lost);
     }
     show(op);
-    show_with_replies(caused);
+    show(caused);
   }
 
   const Finding& finding_;
@@ -376,7 +382,6 @@ class Investigation {
   std::map<std::string, std::vector<Call>> calls_;
   Ops ops_;
   Messages messages_;
-  std::set<const MessageRecord*> shown_;  ///< the same, for a quick search
   std::vector<const Fault*> faults_;
   std::string culprit_;
   Strings details_;

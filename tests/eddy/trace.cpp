@@ -103,8 +103,7 @@ std::string Trace::to_text() const {
   std::ostringstream out;
   for (const Line& line : lines())
     out << std::setw(14) << format_time(line.time) << "  " << line.text << line.arrival << '\n';
-  if (omitted_messages > 0)
-    out << std::string(16, ' ') << "and " << count_of(omitted_messages, "more message") << '\n';
+  if (!footnote.empty()) out << std::string(16, ' ') << footnote << '\n';
   return out.str();
 }
 

@@ -16,10 +16,10 @@ struct Trace {
   Ops ops;
   Messages messages;
   std::vector<const Fault*> faults;
-  std::size_t omitted_messages = 0;  ///< messages that did not fit
-  Json key = nullptr;                ///< if set, an operation on many keys shows only this key
-  Json focus = nullptr;              ///< a number that a shortened value must keep
-  bool is_verbatim = false;          ///< whether to keep message ids and long values
+  std::string footnote = {};  ///< says what the selection leaves out
+  Json key = nullptr;         ///< if set, an operation on many keys shows only this key
+  Json focus = nullptr;       ///< a number that a shortened value must keep
+  bool is_verbatim = false;   ///< whether to keep message ids and long values
 
   /// Adds the faults that were in force during the affected messages or the failed operations.
   void add_faults(const Run& run);

@@ -146,6 +146,18 @@ TEST_CASE_METHOD(Story, "a finding about Kafka's messages shows their sends, and
                                       says(R"(commit_offsets {"9":0})"));
 }
 
+TEST_CASE_METHOD(Story, "an error is shown with its retry, and the excerpt admits its gaps") {
+  op("n0", "send", R"(["9", 1])");
+  MessageRecord& error = call("n0", "cas", R"({"key":9,"to":"first"})");
+  error.type = "error";
+  error.in_reply_to = run.messages[0].msg_id = "1";
+  run.messages[0].cause = 0;
+  send("n0", "seq-kv", "read", R"({"key":8})", /*is_lost=*/true);
+  call("n0", "cas", R"({"key":9,"to":"second"})");
+  CHECK_THAT(timed_out(), says("second") && !says(R"("key":8)") &&
+                              says("trace.txt has 5 messages between servers, 1 of them lost"));
+}
+
 TEST_CASE_METHOD(Story, "a pause explains a timeout only if it lasted long enough") {
   op("n0", "poll", "{}");
   now += 5s;

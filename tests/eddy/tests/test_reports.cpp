@@ -64,7 +64,7 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
       sample, "-w g-counter --node-count 1",
       R"(^warning: timeout.*\n *On n0, no read after #\d+ succeeded[^]*lin-kv help[^]*warning: unchecked)");
   check("kafka_log/naive_kafka_log", "-w kafka --latency 50",
-        R"(^inconsistent-offsets.*on n.\.\n\n(.*(: ok|"9").*\n)+\n)");
+        R"(^inconsistent-offsets.*on n.\.\n\n(.*(: ok|"9").*\n)+ *\(An excerpt)");
   check("g_counter/simple_g_counter", "-w g-counter --node-count 25 --rate 1",
         R"(many-messages: .* per operation\.\n *Messages by type: \w+ \d+)");
   const std::string txn = "-w txn-rw-register --latency 100 --consistency-models ";
