@@ -21,9 +21,8 @@ inline const std::vector<Metric> metric_table = {
     {"bytes/op", "bytes between servers per operation"},
     {"stable-p50-ms", "ms until a value is visible everywhere, median", {"broadcast"}},
     {"stable-max-ms", "ms until a value is visible everywhere, maximum", {"broadcast"}},
-    {"lag-ms",
-     "ms for which reads missed an acknowledged write, maximum",
-     {"g-counter", "kafka", "txn-rw-register"}},
+    {"lag-ms", "ms for which reads missed an acknowledged write, maximum", {"g-counter", "kafka"}},
+    {"lag-ms", "ms for which a written key still read as null, maximum", {"txn-rw-register"}},
     {"OP-p50-ms", "ms until the reply, median"},
     {"OP-p99-ms", "ms until the reply, 99th percentile"}};
 
