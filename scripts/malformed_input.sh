@@ -2,7 +2,7 @@
 # malformed_input.sh [SECONDS]: lets libFuzzer search for input that breaks a node (default: 60 s).
 # Stops at the first such input, and saves it as build-libfuzzer/found-*. To turn it into a
 # regression test, move it to tests/malformed_input/inputs/. Installs Clang if it is missing.
-source "$(dirname "$0")/common.sh"
+. "$(dirname "$0")/common.sh"
 cd "$root"
 
 seconds=${1:-60}
