@@ -2,6 +2,7 @@
 """Tests the set-up scripts on fake systems, in which each command is a one-line stub."""
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -22,7 +23,9 @@ def run(script, stubs, *arguments, **variables):
             Path(path, name).write_text(f"#!/bin/sh\n{text}\n")
             Path(path, name).chmod(0o755)
         done = subprocess.run([SCRIPTS / script, *arguments], env={"PATH": path, **variables}, cwd=path,
-                              text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+                              text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              # Like a terminal's job, even if ctest itself runs in the background.
+                              start_new_session=True, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
     return done.returncode, done.stdout
 
 
@@ -71,11 +74,18 @@ class SetupTest(unittest.TestCase):
         self.assertEqual(status, 1)
         self.assertIn("required: graphviz g++ cmake python3 make ninja-build.", output)
 
-    def test_prints_no_error_if_only_the_package_lists_were_missing(self):
-        apt = 'if [ $2 = update ]; then : >lists; fi; [ -e lists ] || { echo "E: no lists" >&2; exit 100; }'
-        status, output = run("setup.sh", {**DEBIAN, "apt-get": apt}, "graphviz")
+    def test_shows_the_progress_of_apt_and_installs_even_if_its_update_fails(self):
+        status, output = run("setup.sh", {**DEBIAN, "apt-get": 'echo "apt $1"; [ $1 = install ]'}, "graphviz")
         self.assertEqual(status, 0)
-        self.assertNotIn("E: ", output)
+        self.assertIn("apt update\napt install\n", output)
+
+    def test_ctrl_c_during_the_installation_also_stops_the_build(self):
+        # These installers get the signal but exit normally. Under sudo, our scripts do not even get it.
+        for system in ({**MAC, "brew": "trap 'exit 1' INT; kill -INT 0"}, {**DEBIAN, "apt-get": "kill -INT $PPID"}):
+            system["cmake"] = '[ $1 = --version ] || echo "cmake runs"'
+            status, output = run("build.sh", system, "all", GLOMERS_PREFIXES="/nowhere")
+            self.assertEqual(status, 130)
+            self.assertNotIn("cmake runs", output)
 
     def test_prints_the_error_if_an_installation_fails(self):
         system = {**DEBIAN, "apt-get": 'echo "E: disk full" >&2; exit 100'}
