@@ -78,8 +78,6 @@ def parse_arguments(words):
         arguments.eddy = arguments.eddy or arguments.eddy_options or not shutil.which("maelstrom")
     elif arguments.eddy or arguments.eddy_options:
         parser.error("--maelstrom cannot be combined with eddy's options")
-    if arguments.eddy and not (ROOT / "tests/eddy").exists():
-        parser.error("this tree has no tests/eddy, so it needs --maelstrom")
     if arguments.maelstrom and os.path.isdir(arguments.maelstrom):
         arguments.maelstrom += "/maelstrom"
 
@@ -121,7 +119,7 @@ def command_of(part, arguments):
 
 def build(targets):
     if targets and subprocess.run([ROOT / "scripts/build.sh", *sorted(targets)]).returncode:
-        fail("the build failed")
+        sys.exit(255)  # silently, because the build's last line may say what to install
 
 
 def suite_line(part, arguments):
@@ -342,7 +340,7 @@ def main():
         status = run_maelstrom(maelstrom, parts, arguments)
 
     users_parts = [part for part in parts if users_command(part, arguments)]
-    if status == 0 and users_parts and (ROOT / "tests/eddy").exists():
+    if status == 0 and users_parts:
         suggest_stronger_test(users_parts[-1], arguments)
     return status
 

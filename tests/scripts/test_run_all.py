@@ -55,7 +55,7 @@ class Fixture(unittest.TestCase):
         self.work = Path(tempfile.mkdtemp(suffix=" with a space")).resolve()
         self.addCleanup(shutil.rmtree, self.work)
         os.chdir(self.work)
-        for name in "maelstrom", "bin", "build", "scripts", "tests/eddy", *challenges.NODES.values():
+        for name in "maelstrom", "bin", "build", "scripts", *challenges.NODES.values():
             os.makedirs(name)
         Path("broadcast/simple.cpp").touch()
         os.symlink(shutil.which("mkdir"), "bin/mkdir")  # a PATH without the user's own Maelstrom
@@ -149,8 +149,6 @@ class OptionsTest(Fixture):
         self.assertIn("takes PART=PROGRAM", self.run_all(254, "--program", "/bin/sh"))
         self.assertIn("'nowhere' is not", self.run_all(254, "--program", "4=nowhere"))
         self.assertIn("'nowhere' is not", self.run_all(254, "--maelstrom", "nowhere"))
-        os.rmdir("tests/eddy")
-        self.assertIn("needs --maelstrom", self.run_all(254))
 
 
 class MaelstromTest(Fixture):
