@@ -6,13 +6,20 @@ if(CMAKE_VERSION VERSION_GREATER_EQUAL 3.25)
 endif()
 
 set(missing_libraries "")
-set(missing_packages "")
+set(packages_to_download "")
 macro(find_or_declare name min_version debian_package url sha256)
   find_package(${name} ${min_version} QUIET)
   if(NOT ${name}_FOUND)
     FetchContent_Declare(${name} URL ${url} URL_HASH SHA256=${sha256} ${without_warnings})
     list(APPEND missing_libraries ${name})
-    string(APPEND missing_packages " ${debian_package}")
+
+    string(TOLOWER ${name} lower_name)
+    string(TOUPPER ${name} upper_name)
+    if(NOT EXISTS ${FETCHCONTENT_BASE_DIR}/${lower_name}-src/CMakeLists.txt
+        AND NOT FETCHCONTENT_SOURCE_DIR_${upper_name})
+      string(APPEND packages_to_download " ${debian_package}")
+      set(last_url ${url})
+    endif()
   endif()
 endmacro()
 
@@ -38,16 +45,26 @@ if(PROJECT_IS_TOP_LEVEL AND BUILD_TESTING)
   endif()
 endif()
 
-# A failed download ends CMake with a hundred lines of errors. So we leave our advice in a file,
-# which the scripts print after those errors.
-set(advice_file ${PROJECT_BINARY_DIR}/download_failed.txt)
+# Without a network, FetchContent may retry silently for over a minute, and then prints a hundred
+# lines of errors. So we try a download ourselves first.
+set(advice_file ${PROJECT_BINARY_DIR}/download_failed.txt)  # the scripts print it as their last line
+file(REMOVE ${advice_file})
+if(PROJECT_IS_TOP_LEVEL AND packages_to_download)
+  message(STATUS "Downloading the libraries that are not installed:${packages_to_download}")
+  file(DOWNLOAD ${last_url} STATUS status TIMEOUT 30)
+  list(POP_FRONT status error_code reason)
+  if(error_code)
+    if("CLI11" IN_LIST missing_libraries)
+      unset(GLOMERS_EDDY CACHE)  # so that a later build without eddy still works
+    endif()
+    set(advice "Install these packages (the names are Debian's):${packages_to_download}")
+    file(WRITE ${advice_file} "${advice}\n")
+    message(FATAL_ERROR "Cannot download ${last_url}: ${reason}\n${advice}")
+  endif()
+endif()
 if(missing_libraries)
-  set(advice "Install these packages (the names are Debian's):${missing_packages}")
-  message(STATUS "Downloading the missing libraries. No network? ${advice}")
-  file(WRITE ${advice_file} "CMake cannot download the missing libraries. ${advice}\n")
   FetchContent_MakeAvailable(${missing_libraries})
 endif()
-file(REMOVE ${advice_file})
 
 if(PROJECT_IS_TOP_LEVEL AND catch2_SOURCE_DIR)  # downloaded
   list(APPEND CMAKE_MODULE_PATH ${catch2_SOURCE_DIR}/extras)
