@@ -1,21 +1,26 @@
 #!/usr/bin/env python3
-"""Tests scripts/challenges.py, which implements run_all.sh. To keep the tests fast, the build, eddy
-and Maelstrom are replaced by short scripts, and Maelstrom's release is a local archive."""
+"""Tests the Python scripts behind run_all.sh and our `maelstrom` wrapper. To keep the tests fast, the build,
+eddy and Maelstrom are replaced by short scripts, and Maelstrom's release is a local archive."""
 import contextlib
 import hashlib
 import io
 import os
+import re
 import runpy
 import shutil
+import signal
 import sys
 import tarfile
 import tempfile
+import threading
 import unittest
 from pathlib import Path
 from unittest import mock
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "scripts"))
 import challenges
+import maelstrom_setup
+import project
 
 EDDY = """#!/bin/sh
 suite=$2
@@ -57,6 +62,8 @@ class Fixture(unittest.TestCase):
         os.chdir(self.work)
         for name in "maelstrom", "bin", "build", "scripts", *challenges.NODES.values():
             os.makedirs(name)
+        for node in challenges.NODES.values():
+            Path(node, "CMakeLists.txt").write_text(f"add_executable({node} a)\nadd_executable(simple_{node} b)")
         Path("broadcast/simple.cpp").touch()
         os.symlink(shutil.which("mkdir"), "bin/mkdir")  # a PATH without the user's own Maelstrom
         for name in "scripts/build.sh", "scripts/setup.sh":
@@ -66,11 +73,11 @@ class Fixture(unittest.TestCase):
         self.archive = self.work / "release.tar.bz2"
         with tarfile.open(self.archive, "w:bz2") as archive:
             archive.add("maelstrom")
-        challenges.ROOT = self.work
-        challenges.RELEASE_URL = self.archive.as_uri()
-        challenges.RELEASE_SHA256 = hashlib.sha256(self.archive.read_bytes()).hexdigest()
-        challenges.RELEASE_DIRECTORY = self.work / "build/release"
-        challenges.REQUIREMENTS = {}
+        project.ROOT = self.work
+        maelstrom_setup.RELEASE_URL = self.archive.as_uri()
+        maelstrom_setup.RELEASE_SHA256 = hashlib.sha256(self.archive.read_bytes()).hexdigest()
+        maelstrom_setup.RELEASE_DIRECTORY = self.work / "download/release"
+        maelstrom_setup.REQUIREMENTS = {}
 
     def write_program(self, name, text):
         path = self.work / name
@@ -78,50 +85,115 @@ class Fixture(unittest.TestCase):
         path.chmod(0o755)
         return path
 
-    def run_all(self, expected_status, *arguments, status=0, latencies="{0 0, 0.5 1, 0.99 2, 1 599}"):
+    def run_script(self, main, expected_status, *arguments, status=0, latencies="{0 0, 0.5 1, 0.99 2, 1 599}"):
         """Returns the script's output. The fake Maelstrom reports `status` and `latencies`."""
         shutil.rmtree("store", ignore_errors=True)
         Path("calls").write_text("")
         sys.argv[1:] = arguments
         output = io.StringIO()
-        with mock.patch.dict(os.environ, STATUS=str(status), LATENCIES=latencies, PATH=str(self.work / "bin")):
+        path = f"{self.work}/scripts:{self.work}/bin"
+        with mock.patch.dict(os.environ, STATUS=str(status), LATENCIES=latencies, PATH=path):
             with contextlib.redirect_stdout(output), contextlib.redirect_stderr(output):
                 with self.assertRaises(SystemExit) as end:
-                    sys.exit(challenges.main())
+                    sys.exit(main())
         self.assertEqual(end.exception.code, expected_status, output.getvalue())
         return output.getvalue()
+
+    def run_all(self, expected_status, *arguments, **results):
+        return self.run_script(challenges.main, expected_status, *arguments, **results)
 
     def calls(self, *arguments):
         self.run_all(0, *arguments)
         return Path("calls").read_text().replace(f"{self.work}/", "").replace('"', "").splitlines()
 
 
-class OptionsTest(Fixture):
-    def test_maelstrom_is_used_if_it_is_on_the_path(self):
-        self.assertIn("Running under eddy, in real time", self.run_all(0))
-        shutil.copy(self.launcher, "bin")
-        self.assertIn("15 of 15 parts pass, checked by Maelstrom", self.run_all(0))
-        for options in ["--eddy"], ["--lockstep"], ["--quick"], ["--", "--seed", "2"]:
-            self.assertIn("Running under eddy", self.run_all(0, *options))
-            self.assertIn("cannot be combined", self.run_all(254, "--maelstrom", *options))
+class HarnessTest(Fixture):
+    def check_fallback(self, reason):
+        # eddy's own output follows, and ends with its name.
+        self.assertRegex(self.run_all(0), rf"{reason}.*, so the tests run under eddy.*\n\Z")
+        self.assertIn("\neddy", Path("calls").read_text())
+        self.assertIn(reason, self.run_all(255, "--maelstrom").splitlines()[-1])
+        self.assertNotIn("eddy", Path("calls").read_text())
 
+    def test_maelstrom_is_the_default_and_the_first_line_names_the_quick_route(self):
+        lines = self.run_all(0).splitlines()
+        self.assertIn("quick route is --eddy", lines[0])
+        self.assertEqual(lines[-1], "Gossip Glomers: 15 of 15 parts pass, checked by Maelstrom")
+
+    def test_the_options_of_eddy_choose_eddy_and_download_nothing(self):
+        for options in ["--eddy"], ["--lockstep"], ["--quick"], ["--", "--seed", "2"]:
+            self.assertRegex(self.run_all(0, *options), "^Running under eddy.*quick route")
+            self.assertIn("cannot be combined", self.run_all(254, "--maelstrom", *options))
+        self.assertFalse(Path("download").exists())
+
+    def test_prefers_a_given_maelstrom_then_the_path_then_an_earlier_download(self):
+        # Our wrapper comes first on the PATH, but does not count.
+        self.write_program("scripts/maelstrom", "#!/bin/sh\nexit 255\n")
+        Path("scripts/maelstrom_setup.py").touch()
+        self.assertRegex(self.run_all(0, "--only", "1"), r"Downloading .*\n\r0.0 of 0.0 MB")
+        self.assertNotIn("Downloading", self.run_all(0, "--only", "1"))
+        shutil.copy(self.launcher, "bin")
+        self.assertIn("bin/maelstrom", self.run_all(0, "--only", "1"))
+        for path in "maelstrom", "maelstrom/maelstrom":
+            self.assertIn(str(self.launcher), self.run_all(0, "--only", "1", "--maelstrom", path))
+
+    def test_falls_back_without_installing_anything_if_the_download_is_corrupt_or_fails(self):
+        maelstrom_setup.REQUIREMENTS = {"graphviz": ["dot", "-V"]}
+        self.archive.write_bytes(self.archive.read_bytes() + b"more")
+        self.check_fallback("SHA-256")
+        self.archive.unlink()
+        self.check_fallback("cannot be downloaded")
+        self.assertNotIn("setup.sh", "".join(self.calls()))
+        self.assertFalse(Path("download").exists())
+
+    def test_falls_back_if_the_network_never_answers(self):
+        test_has_ended = threading.Event()
+        self.addCleanup(test_has_ended.set)
+        with mock.patch("urllib.request.urlopen", lambda *_, timeout: test_has_ended.wait()):
+            with mock.patch("maelstrom_setup.CONNECT_TIMEOUT_S", 0.01):
+                self.check_fallback("no answer")
+
+    def test_falls_back_only_if_missing_packages_cannot_be_installed(self):
+        maelstrom_setup.REQUIREMENTS = {"graphviz": ["dot", "-V"]}
+        self.check_fallback("graphviz")
+        self.write_program("scripts/setup.sh", f"#!/bin/sh\n{shutil.which('cp')} scripts/build.sh bin/dot\n")
+        self.assertIn("checked by Maelstrom", self.run_all(0, "--only", "1"))
+
+    def test_does_not_fall_back_after_ctrl_c_during_the_installation(self):
+        maelstrom_setup.REQUIREMENTS = {"graphviz": ["dot", "-V"]}
+        self.write_program("scripts/setup.sh", "#!/bin/sh\nexit 130\n")
+        self.assertRaises(KeyboardInterrupt, self.run_all, 130)
+
+    def test_does_not_fall_back_because_a_part_has_failed(self):
+        for status in 1, 2, 255:
+            self.assertIn("0 of 1 parts pass, checked by Maelstrom", self.run_all(1, "--only", "1", status=status))
+            self.assertNotIn("eddy", Path("calls").read_text())
+
+    def test_the_last_line_also_names_the_harness_after_a_users_node_has_passed(self):
+        self.archive.unlink()
+        self.assertIn("under eddy", self.run_all(0, "--program", "1=/bin/sh").splitlines()[-1])
+        shutil.copy(self.launcher, "bin")
+        self.assertIn("under Maelstrom", self.run_all(0, "--program", "1=/bin/sh").splitlines()[-1])
+
+
+class OptionsTest(Fixture):
     def test_passes_the_selected_parts_and_the_options_to_eddy(self):
-        self.assertEqual(self.calls("--only=1,3d", "--simple", "--lockstep", "--quick", "--", "--seed", "2"), [
+        self.assertEqual(self.calls("--only=1,3d", "--simple", "--jobs=3", "--lockstep", "--quick", "--", "--seed=2"), [
             "build.sh echo eddy simple_broadcast",
-            "eddy --lockstep --time-limit 5 --seed 2",
+            "eddy --jobs 3 --lockstep --time-limit 5 --seed=2",
             "1 | -w echo --node-count 1 --time-limit 10 --bin build/echo/echo -- |",
             "3d | -w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100 --bin "
             "build/broadcast/simple_broadcast -- | msgs/op<30 stable-p50-ms<400 stable-max-ms<600"])
 
     def test_the_most_specific_program_runs_with_its_arguments(self):
-        lines = self.calls("--program", "kafka=/bin/sh -a 1,2", "--program", "5b=/bin/cat")[2:]
+        lines = self.calls("--eddy", "--program", "kafka=/bin/sh -a 1,2", "--program", "5b=/bin/cat")[2:]
         self.assertEqual([line.split("--bin ")[1] for line in lines],
                          ["/bin/sh -- -a 1,2 |", "/bin/cat -- |", "/bin/sh -- -a 1,2 |"])
 
     def test_only_a_users_node_gets_ten_seeds_and_only_in_virtual_time(self):
         options = "--only", "1,2", "--program", "2=/bin/sh"
         self.assertEqual(["--seeds 10" in line for line in self.calls(*options, "--lockstep")[2:]], [False, True])
-        self.assertNotIn("--seeds", "".join(self.calls(*options)))
+        self.assertNotIn("--seeds", "".join(self.calls(*options, "--eddy")))
 
     def test_suggests_a_stronger_test_only_after_a_users_node_has_passed(self):
         self.write_program("mine", "")
@@ -131,30 +203,31 @@ class OptionsTest(Fixture):
         self.assertNotIn("stronger", self.run_all(1, "--program", "1=mine", "--maelstrom", status=1))
 
     def test_builds_only_the_solutions_that_run(self):
-        self.assertEqual(self.calls("--program", "5=/bin/sh")[0], "build.sh eddy")
-        self.assertEqual(self.calls("--program", "5=/bin/sh", "--only", "4,5a")[0], "build.sh eddy g_counter")
-        self.assertEqual(self.calls("--program", "5=/bin/sh", "--maelstrom"), [])
+        self.assertEqual(self.calls("--eddy", "--program", "5=/bin/sh")[0], "build.sh eddy")
+        self.assertEqual(self.calls("--program", "5=/bin/sh", "--only", "4,5a"), ["build.sh g_counter"])
+        self.assertEqual(self.calls("--program", "5=/bin/sh"), [])
 
     def test_builds_a_new_node_that_has_never_been_built(self):
         os.mkdir("mine")
-        self.assertEqual(self.calls("--program", "3c=build/mine/mine")[0], "build.sh eddy mine")
+        Path("mine/CMakeLists.txt").write_text("add_executable(mine main.cpp)")
+        self.assertEqual(self.calls("--program", "3c=build/mine/mine"), ["build.sh mine"])
 
     def test_exits_with_the_status_of_eddy(self):
         self.write_program("build/eddy", "#!/bin/sh\nexit 2\n")
-        self.run_all(2)
+        self.run_all(2, "--eddy")
 
     def test_explains_invalid_arguments(self):
         self.assertIn("--lokstep; see --help", self.run_all(254, "--lokstep"))
         self.assertIn("no part '7'", self.run_all(254, "--only", "3,7"))
         self.assertIn("takes PART=PROGRAM", self.run_all(254, "--program", "/bin/sh"))
-        self.assertIn("'nowhere' is not", self.run_all(254, "--program", "4=nowhere"))
-        self.assertIn("'nowhere' is not", self.run_all(254, "--maelstrom", "nowhere"))
+        self.assertIn("no file 'nowhere'", self.run_all(254, "--program", "4=nowhere"))
+        self.assertIn("no file 'nowhere'", self.run_all(254, "--maelstrom", "nowhere"))
+        self.assertIn("at least 1", self.run_all(254, "--jobs", "0"))
 
 
 class MaelstromTest(Fixture):
     def run_all(self, expected_status, *arguments, **results):
-        return super().run_all(expected_status, "--only", "3e,3d", "--program", "3=/bin/sh -a 1",
-                               "--maelstrom", *arguments, **results)
+        return super().run_all(expected_status, "--only", "3e,3d", "--program", "3=/bin/sh -a 1", *arguments, **results)
 
     def test_prints_the_metrics_in_the_order_of_the_challenges(self):
         output = self.run_all(0)
@@ -178,37 +251,72 @@ class MaelstromTest(Fixture):
                       self.run_all(1, status=1))
         self.assertIn("\n    Node n1 crashed with exit status 1.\n    KeyError: 7\n", self.run_all(1, status=255))
 
-    def test_prefers_a_given_maelstrom_then_the_path_then_an_earlier_download(self):
-        self.assertIn("downloading", self.run_all(0))
-        self.assertNotIn("downloading", self.run_all(0))
-        shutil.copy(self.launcher, "bin")
-        self.assertIn("bin/maelstrom", self.run_all(0))
-        for path in "maelstrom", "maelstrom/maelstrom":
-            self.assertIn(str(self.launcher), self.run_all(0, path))
 
-    def test_the_maelstrom_script_downloads_the_release_and_passes_on_its_arguments(self):
-        with mock.patch("os.execv") as execv, mock.patch("sys.argv", ["maelstrom", "test", "-w", "echo"]):
-            runpy.run_path(str(Path(challenges.__file__).with_name("maelstrom")))
-        launcher = self.work / "build/release/maelstrom"
+class JobsTest(Fixture):
+    def running_tests(self, *arguments):
+        """Returns the tests that were running, for each time that the script waited."""
+        return [line.split(", ") for line in re.findall(r"^running (.*) ", self.run_all(0, *arguments), re.MULTILINE)]
+
+    def test_starts_the_longest_tests_first(self):
+        self.assertEqual(self.running_tests("--jobs", "1", "--only", "1,2,5"), [["5a"], ["5b+5c"], ["2"], ["1"]])
+
+    def test_runs_the_test_of_latency_alone(self):
+        running = self.running_tests("--jobs", "4")
+        self.assertEqual(max(map(len, running)), 4)
+        self.assertEqual([tests for tests in running if "3d+3e" in tests], [["3d+3e"]])
+
+    def test_runs_one_test_per_two_cores(self):
+        for cores, jobs in (1, 1), (2, 1), (7, 3):
+            with mock.patch("os.sched_getaffinity", return_value=range(cores), create=True):
+                self.assertEqual(len(self.running_tests("--only", "6")[0]), jobs)
+
+    def test_a_signal_stops_every_test_and_its_nodes(self):
+        # Every process holds the pipe open, so reading it to the end waits for all of them.
+        os.mkfifo("pipe")
+        self.write_program("bin/maelstrom", f"""#!/bin/sh
+            trap '' INT TERM
+            exec >'{self.work}/pipe'
+            (echo started; {shutil.which("sleep")} 60; echo survived) & wait""")
+        signal.signal(signal.SIGINT, signal.default_int_handler)  # it is ignored in a background job
+
+        def interrupt(_):
+            self.pipe = open("pipe")
+            started = 0
+            while started < 2:
+                started += self.pipe.readline() == "started\n"
+            signal.raise_signal(number)
+
+        for number in signal.SIGINT, signal.SIGTERM:
+            with mock.patch("maelstrom_suite.wait_for_any", interrupt), contextlib.suppress(KeyboardInterrupt):
+                self.run_all(128 + number, "--jobs", "2")
+            with self.pipe:
+                self.assertEqual(self.pipe.read(), "")
+
+
+class WrapperTest(Fixture):
+    def wrapper(self, expected_status, *arguments):
+        with mock.patch("os.execv", side_effect=SystemExit(0)) as self.execv:
+            script = Path(challenges.__file__).with_name("maelstrom")
+            return self.run_script(lambda: runpy.run_path(str(script)), expected_status, *arguments)
+
+    def test_downloads_the_release_and_passes_on_its_arguments(self):
+        arguments = "test", "-w", "echo", "--bin", "/bin/sh", "--", "--bin", "nowhere"
+        self.wrapper(0, *arguments)
+        launcher = self.work / "download/release/maelstrom"
         self.assertTrue(launcher.exists())
-        execv.assert_called_once_with(launcher, [launcher, "test", "-w", "echo"])
+        self.execv.assert_called_once_with(launcher, [launcher, *arguments])
+        self.assertEqual(Path("calls").read_text(), "")
 
-    def test_a_corrupt_or_failed_download_leaves_nothing_behind(self):
-        self.archive.write_bytes(self.archive.read_bytes() + b"more")
-        self.assertIn("SHA-256", self.run_all(255))
-        self.archive.unlink()
-        self.assertIn("--maelstrom PATH", self.run_all(255))
-        self.assertEqual(os.listdir("build"), ["eddy"])
+    def test_first_builds_a_node_of_this_project(self):
+        os.mkdir("build/echo")
+        self.write_program("scripts/build.sh", f'#!/bin/sh\n{shutil.which("cp")} /bin/sh "build/echo/$1"\n')
+        self.wrapper(0, "test", "--bin", "build/echo/echo")
+        self.wrapper(0, "test", f"--bin={self.work}/build/echo/simple_echo")
 
-    def test_a_failed_download_is_reported_even_if_our_wrapper_is_on_the_path(self):
-        os.symlink(self.write_program("scripts/maelstrom", "#!/bin/sh\nexit 255\n"), "bin/maelstrom")
-        self.archive.unlink()
-        self.assertIn("cannot download Maelstrom", self.run_all(255))
-
-    def test_names_missing_packages_before_the_first_test(self):
-        challenges.REQUIREMENTS = {"graphviz": ["dot", "-V"]}
-        self.assertIn("Install: graphviz", self.run_all(255))
-        self.assertFalse(Path("store").exists())
+    def test_prints_one_line_for_any_other_missing_file(self):
+        for path in "nowhere", "build/echo/ecoh", "build/nowhere/echo", "build/echo":
+            self.assertEqual(self.wrapper(254, "test", "--bin", path), f"maelstrom: there is no file '{path}'\n")
+        self.assertIn("chmod +x", self.wrapper(254, "test", "--bin", "calls"))
 
 
 unittest.main()

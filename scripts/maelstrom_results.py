@@ -1,0 +1,88 @@
+"""Reads the files that a Maelstrom test leaves behind: its verdict, its metrics, and why it has failed."""
+import collections
+import re
+import statistics
+
+VERDICTS = {0: "valid", 1: "invalid", 2: "unknown"}  # by Maelstrom's exit status
+# In results.edn, each metric is the number that follows its pattern.
+METRICS = {"msgs/op": r":servers\s+\{[^}]*:msgs-per-op",
+           "stable-p50-ms": r":stable-latencies\s+\{[^}]*\s0\.5",
+           "stable-max-ms": r":stable-latencies\s+\{[^}]*,\s+1"}
+# The fields in which Maelstrom's checkers say what is wrong.
+REASON_FIELDS = (":error :lost-count :lost :duplicated-count :duplicated :final-reads :acceptable :errors "
+                 ":bad-error-types :anomaly-types :anomalies :ok-fraction").split()
+EDN_TOKEN = re.compile(r'''"(?:\\.|[^"\\])*"|(?:#[\w.]*)?[{[(]|[}\])]|[^\s,"{}[\]()]+''')
+
+
+def read_metrics(store):
+    """Returns Maelstrom's metrics, and the median latency of the successful writes in its history."""
+    results = (store / "results.edn").read_text()
+    metrics = {name: float(match[1]) for name, pattern in METRICS.items()
+               if (match := re.search(pattern + r"\s+([\d.E-]+)", results))}
+    invoked_ns, latencies_ms = {}, collections.defaultdict(list)
+    for line in (store / "history.edn").read_text().splitlines():
+        op = dict(re.findall(r":(type|f|process|time) :?([\w-]+)", line))
+        if op["type"] == "invoke":
+            invoked_ns[op["process"]] = int(op["time"])
+        elif op["type"] == "ok" and op["f"] in ("add", "send", "txn"):
+            latencies_ms[op["f"]].append((int(op["time"]) - invoked_ns[op["process"]]) / 1e6)
+    return metrics | {f"{f}-p50-ms": statistics.median(times) for f, times in latencies_ms.items()}
+
+
+def edn_fields(text):
+    """Splits a map in EDN, Clojure's data format, into the texts of its keys and values."""
+    items, depth, start = [], 0, 0
+    for token in EDN_TOKEN.finditer(text if text.startswith("{") else ""):
+        if depth == 1:
+            start = token.start()
+        depth += (token[0][-1] in "{[(") - (token[0] in "}])")
+        if depth == 1 and token.start() > 0:
+            items.append(" ".join(text[start:token.end()].split()))
+    return dict(zip(items[::2], items[1::2]))
+
+
+def checker_reasons(results):
+    """Yields the fields of results.edn that say why a checker has rejected the test."""
+    for checker, text in edn_fields(results).items():
+        fields = edn_fields(text)
+        if fields.get(":valid?", "true") == "true":
+            continue
+        for operation, counts in edn_fields(fields.get(":by-f", "")).items():
+            if edn_fields(counts)[":ok-count"] == "0" and operation != ":crash":
+                yield f"no {operation[1:]} succeeded: {counts}"
+        # In the Kafka checker, :bad-error-types names the fields that hold the examples.
+        names = REASON_FIELDS + fields.get(":bad-error-types", "").strip("()[]").split()
+        reasons = [f"{checker[1:]} {name} {fields[name]}" for name in names
+                   if fields.get(name, "nil") not in ("nil", "0", "()", "[]", "{}")]
+        yield from reasons or ([] if ":by-f" in fields else [f"{checker[1:]} {text}"])
+
+
+def failure_reasons(directory):
+    """Returns a few lines that say why Maelstrom has failed the test in this directory."""
+    results = directory / "store/latest/results.edn"
+    reasons = list(checker_reasons(results.read_text(errors="replace")))[:4] if results.exists() else []
+    # If Maelstrom gave up, for example because a node crashed, its last exception says why.
+    output = (directory / "output.txt").read_text(errors="replace").split("Here's why:")[-1]
+    reasons += re.findall(r"^(?:java|clojure)\.[\w.]+: (.*)", output, re.MULTILINE)[:1]
+    if log := re.search(r"^And to STDERR:\n(.*?)^Full STDERR", output, re.MULTILINE | re.DOTALL):
+        reasons += log[1].strip().splitlines()[-4:]
+    reasons = (reason.replace("#jepsen.history.Op", "").split(" Before crashing")[0] for reason in reasons)
+    return [reason if len(reason) <= 160 else reason[:156] + " ..." for reason in reasons]
+
+
+def verdict_of(directory, status, limits):
+    """Returns the verdict on the test in this directory, and its metrics as text. `status` is Maelstrom's exit
+    status, and `limits` maps the names of metrics to their upper bounds."""
+    store = directory / "store/latest"
+    if not (store / "results.edn").exists():
+        return "failed", f"Maelstrom exited with status {status}"
+    verdict, metrics, texts = VERDICTS.get(status, "failed"), read_metrics(store), []
+    for name in metrics | limits:
+        value = metrics.get(name, float("nan"))  # a missing metric meets no limit
+        texts.append(f"{name} {value:.0f}" if value >= 100 else f"{name} {value:.3g}")
+        if limit := limits.get(name):
+            is_met = value < float(limit)
+            texts[-1] += f" (< {limit})" if is_met else f" (OVER the limit of {limit})"
+            if verdict == "valid" and not is_met:
+                verdict = "over limit"
+    return verdict, ", ".join(texts)
