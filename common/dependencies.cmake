@@ -47,7 +47,7 @@ endif()
 
 # Without a network, FetchContent may retry silently for over a minute, and then prints a hundred
 # lines of errors. So we try a download ourselves first.
-set(advice_file ${PROJECT_BINARY_DIR}/download_failed.txt)  # the scripts print it as their last line
+set(advice_file ${PROJECT_BINARY_DIR}/download_failed.txt)  # the scripts print it last
 file(REMOVE ${advice_file})
 if(PROJECT_IS_TOP_LEVEL AND packages_to_download)
   message(STATUS "Downloading the libraries that are not installed:${packages_to_download}")
