@@ -49,6 +49,7 @@ TEST_CASE_METHOD(Reports, "the evidence follows the data, and names only faults 
   check(sample, "-w broadcast --node-count 2 --seed 2 values",
         R"(on n1\.\n *Final[^]*n1 gossip \{"values":0\},[^]*logged-error[^]*'value' is missing)");
   check("broadcast/naive_broadcast", "-w broadcast --nemesis loss", "was lost by the network");
+  check("broadcast/naive_broadcast", "-w broadcast --nemesis loss", "^lost(?![^]*stable-max-ms)");
   check("broadcast/simple_broadcast", "-w broadcast --nemesis kill --strict --nemesis-interval 1",
         R"(^lost[^;\n]*\n[^]* s  kill n)");
   check("broadcast/simple_broadcast", "-w broadcast --latency 100 --limits msgs<9,stable-max-ms<9",
