@@ -110,7 +110,15 @@ inline const MessageRecord* unrepaired_loss(const MessageRecord& request, const 
   return lost;
 }
 
-/// Returns the key of a request to a service.
+/// Returns the request that a message answers, or null.
+inline const MessageRecord* request_of(const MessageRecord& reply, const Run& run) {
+  if (reply.request) return &run.messages[*reply.request];
+  for (const MessageRecord* sent = &reply; reply.is_reply() && sent > run.messages.data();)
+    if (reply.answers(*--sent)) return sent;
+  return nullptr;
+}
+
+/// Returns a request's field "key", or null.
 inline Json key_of(const MessageRecord& request) {
   return from_text(request.fields).value("key", Json());
 }

@@ -82,12 +82,12 @@ class Investigation {
   void show(const MessageRecord& sent) {
     if (messages_.size() >= max_messages || contains(messages_, &sent)) return;
     messages_.push_back(&sent);
-    if (sent.request) show(run_.messages[*sent.request]);
+    const MessageRecord* const request = request_of(sent, run_);
+    if (request) show(*request);
     if (sent.is_request()) show_next(sent, [&](const auto& next) { return next.answers(sent); });
-    if (!sent.request || sent.type != "error") return;
-    const MessageRecord& failed = run_.messages[*sent.request];
+    if (!request || sent.type != "error") return;
     show_next(sent, [&](const MessageRecord& next) {
-      return next.has_link_of(failed) && key_of(next) == key_of(failed);
+      return next.has_link_of(*request) && next.is_request() && key_of(next) == key_of(*request);
     });
   }
 
@@ -111,10 +111,11 @@ class Investigation {
   }
 
   /// Shows a lost message and the next messages on its link, because the bug may be in a retry.
-  /// If it is a service's reply, the retry is on the link of its request.
+  /// If it is a reply, the retry is on the link of its request.
   void show_loss(const MessageRecord& lost) {
     show(lost);
-    const MessageRecord& earlier = lost.request ? run_.messages[*lost.request] : lost;
+    const MessageRecord* const request = request_of(lost, run_);
+    const MessageRecord& earlier = request ? *request : lost;
     Messages next = messages_where([&](const MessageRecord& sent) {
       return &sent >= &earlier && sent.has_link_of(earlier) &&
              sent.is_reply() == earlier.is_reply();
@@ -326,7 +327,9 @@ class Investigation {
 
   // Failed requests.
 
-  /// If types of request have stopped succeeding on the node, also follows their first failure.
+  /// A failure may only be the consequence of an earlier failure, such as a deadlock. So if types
+  /// of request have stopped succeeding on the node, or never did, this also shows their first
+  /// failure.
   void follow_failure(const Op& op) {
     std::map<std::string, std::size_t> last_successes;  // by type of request
     for (const Op& other : run_.history)
@@ -334,47 +337,51 @@ class Investigation {
         for (const std::string& type : other.successes()) last_successes[type] = other.id;
     if (op.has_timed_out && last_successes.empty() && run_.messages.empty() && run_.faults.empty())
       details_.push_back(silence_hint);
+    if (op.has_timed_out) blame_timeout(op);
 
     const Ops failures = where(run_.history, [&](const Op& other) {
       const auto success = last_successes.find(other.last_request());
-      return other.node == op.node && other.has_failed() && success != last_successes.end() &&
-             success->second < other.id;
+      return other.node == op.node && other.has_failed() &&
+             (success == last_successes.end() || success->second < other.id);
     });
-    std::size_t last_success = 0;
-    for (const Op* failure : failures)
-      last_success = std::max(last_success, last_successes[failure->last_request()]);
     if (failures.size() > 1 && contains(failures, &op)) {
-      details_.push_back(text("On ", op.node, ", no ", requests_of(failures), " after #",
-                              last_success, " succeeded."));
-      show(run_.history[last_success]);
-      follow_request(*failures[0]);
+      std::optional<std::size_t> last_success;
+      for (const Op* failure : failures)
+        if (last_successes.contains(failure->last_request()))
+          last_success =
+              std::max(last_success.value_or(0), last_successes[failure->last_request()]);
+      if (last_success) {
+        details_.push_back(text("On ", op.node, ", no ", requests_of(failures), " after #",
+                                *last_success, " succeeded."));
+        show(run_.history[*last_success]);
+      }
+      show(*failures[0]);
+      show(caused_by(*failures[0]));
     }
-    follow_request(op);
+    show(caused_by(op));
   }
 
-  void follow_request(const Op& op) {
-    const Messages caused = messages_where([&](const MessageRecord& sent) {
+  Messages caused_by(const Op& op) const {
+    return messages_where([&](const MessageRecord& sent) {
       return sent.cause == op.id && op.spans(sent.sent_at) &&
              (!op.commit || sent.sent_at >= op.commit->sent_at);
     });
-    if (op.has_timed_out) {
-      // A short pause cannot explain a timeout, but even a short crash loses the request.
-      for (const Fault& fault : run_.faults) {
-        const Time overlap =
-            std::min(fault.ended_at, op.completed_at) - std::max(fault.began_at, op.invoked_at);
-        const bool is_pause = fault.kind == FaultKind::pause;
-        const Time needed = is_pause ? (op.completed_at - op.invoked_at) / 2 : 0s;
-        if (!contains(fault.victims, op.node) || overlap < needed) continue;
-        if (blame(text(op.node, is_pause ? " was paused at " : " was killed at ",
-                       format_time(fault.began_at))))
-          faults_.push_back(&fault);
-      }
-      for (const MessageRecord* sent : last_n(max_messages, caused))
-        if (const auto* lost = sent->is_request() ? unrepaired_loss(*sent, op, run_) : nullptr)
-          blame_loss(*lost);
+  }
+
+  /// A short pause cannot explain a timeout, but even a short crash loses the request.
+  void blame_timeout(const Op& op) {
+    for (const Fault& fault : run_.faults) {
+      const Time overlap =
+          std::min(fault.ended_at, op.completed_at) - std::max(fault.began_at, op.invoked_at);
+      const bool is_pause = fault.kind == FaultKind::pause;
+      const Time needed = is_pause ? (op.completed_at - op.invoked_at) / 2 : 0s;
+      if (contains(fault.victims, op.node) && overlap >= needed)
+        blame(text(op.node, is_pause ? " was paused at " : " was killed at ",
+                   format_time(fault.began_at)));
     }
-    show(op);
-    show(caused);
+    for (const MessageRecord* sent : last_n(max_messages, caused_by(op)))
+      if (const auto* lost = sent->is_request() ? unrepaired_loss(*sent, op, run_) : nullptr)
+        blame_loss(*lost);
   }
 
   const Finding& finding_;

@@ -56,16 +56,20 @@ std::string format_time(Time time) {
 }
 
 void Trace::add_faults(const Run& run) {
-  const auto add_those_during = [&](Time begin, Time end) {
-    for (const Fault& fault : run.faults)
-      if (fault.overlaps(begin, end) && !contains(faults, &fault)) faults.push_back(&fault);
-  };
-  for (const MessageRecord* sent : messages)
-    if (sent->status != DeliveryStatus::delivered ||
-        sent->reply_source == ReplySource::injected_error)
-      add_those_during(sent->sent_at, sent->sent_at);
-  for (const Op* op : ops)
-    if (op->has_failed()) add_those_during(op->invoked_at, op->completed_at);
+  for (const Fault& fault : run.faults) {
+    const auto hits_message = [&](const MessageRecord* sent) {
+      const bool is_affected = sent->status != DeliveryStatus::delivered ||
+                               sent->reply_source == ReplySource::injected_error;
+      return is_affected && fault.overlaps(sent->sent_at, sent->sent_at);
+    };
+    const auto hits_op = [&](const Op* op) {
+      return op->has_failed() && contains(fault.victims, op->node) &&
+             fault.overlaps(op->invoked_at, op->completed_at);
+    };
+    if ((std::ranges::any_of(messages, hits_message) || std::ranges::any_of(ops, hits_op)) &&
+        !contains(faults, &fault))
+      faults.push_back(&fault);
+  }
 }
 
 std::vector<Trace::Line> Trace::lines() const {

@@ -21,7 +21,8 @@ struct Trace {
   Json focus = nullptr;       ///< a number that a shortened value must keep
   bool is_verbatim = false;   ///< whether to keep message ids and long values
 
-  /// Adds the faults that were in force during the affected messages or the failed operations.
+  /// Adds the faults that were in force during the affected messages, or that hit the node of a
+  /// failed operation.
   void add_faults(const Run& run);
 
   /// Returns the lines in order of time. Each operation has a line for its start and its end.

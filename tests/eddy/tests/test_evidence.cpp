@@ -154,8 +154,42 @@ TEST_CASE_METHOD(Story, "an error is shown with its retry, and the excerpt admit
   run.messages[0].cause = 0;
   send("n0", "seq-kv", "read", R"({"key":8})", /*is_lost=*/true);
   call("n0", "cas", R"({"key":9,"to":"second"})");
+  run.messages[3].msg_id = "2";
   CHECK_THAT(timed_out(), says("second") && !says(R"("key":8)") &&
                               says("trace.txt has 5 messages between servers, 1 of them lost"));
+}
+
+TEST_CASE_METHOD(Story, "after a lost acknowledgement, the trace shows the resent request") {
+  op("n0", "add", "2");
+  send("n0", "n1", "inc", R"({"by":2})").msg_id = "1";
+  MessageRecord& ack = send("n1", "n0", "inc_ok", "{}", /*is_lost=*/true);
+  ack.in_reply_to = "1";
+  ack.cause = 0;
+  send("n0", "n1", "resent", R"({"by":2})");
+  send("n0", "n1", "later", R"({"by":0})");
+  op("n1", "read", "null", "4").is_final = true;
+  CHECK_THAT(checked_as("g-counter"), says("n0 -> n1 resent"));
+}
+
+TEST_CASE_METHOD(Story, "a hang is shown from its first failure, without unrelated faults") {
+  Op& first = op("n0", "add", "1");
+  send("n0", "n1", "forward", "{}").cause = 0;
+  first.completed_at = now;
+  Op& last = op("n0", "read", "null");
+  first.outcome = last.outcome = Outcome::info;
+  run.faults = {{FaultKind::partition, "partition n2 | n0 n1", 0s}};
+  run.options.workload = "g-counter";
+  run.verdict.errors = {make_finding(FindingKind::no_success, "Failed", {&last})};
+  CHECK_THAT(explain(run), says("n0 -> n1 forward") && !says("partition"));
+}
+
+TEST_CASE_METHOD(Story, "an earlier finding does not hide an anomaly of the transactions") {
+  op("n0", "txn", R"([["w", 1, 2]])").outcome = Outcome::fail;
+  op("n0", "txn", R"([["r", 1, null]])", R"([["r", 1, 2]])");
+  run.options.workload = "txn-rw-register";
+  run.verdict.add_error(FindingKind::unavailable, "Failed");
+  make_workload(run.options)->check(run.history, run.verdict);
+  CHECK_THAT(explain(run), says("G1a"));
 }
 
 TEST_CASE_METHOD(Story, "a pause explains a timeout only if it lasted long enough") {
