@@ -35,7 +35,7 @@ class Investigation {
     if (finding.ops.empty()) return;
     for (const std::size_t id : finding.ops) show(run.history[id]);
     const Op& op = run.history[finding.ops.back()];
-    if (op.has_failed()) {
+    if (is_about_failure()) {
       follow_failure(op);
       return;
     }
@@ -66,6 +66,10 @@ class Investigation {
   }
 
  private:
+  bool is_about_failure() const {
+    return !finding_.ops.empty() && run_.history[finding_.ops.back()].has_failed();
+  }
+
   template <class Predicate>
   Messages messages_where(Predicate predicate) const {
     return where(run_.messages, predicate);
@@ -85,7 +89,8 @@ class Investigation {
     const MessageRecord* const request = request_of(sent, run_);
     if (request) show(*request);
     if (sent.is_request()) show_next(sent, [&](const auto& next) { return next.answers(sent); });
-    if (!request || sent.type != "error") return;
+    // For a failed operation we show all that it caused, so any other request is not its retry.
+    if (!request || sent.type != "error" || is_about_failure()) return;
     show_next(sent, [&](const MessageRecord& next) {
       return next.has_link_of(*request) && next.is_request() && key_of(next) == key_of(*request);
     });

@@ -23,8 +23,8 @@ inline const std::vector<Metric> metric_table = {
     {"stable-max-ms", "ms until the last read that missed a value, maximum", {"broadcast"}},
     {"lag-ms", "ms for which reads missed an acknowledged write, maximum", {"g-counter", "kafka"}},
     {"lag-ms", "ms for which a written key still read as null, maximum", {"txn-rw-register"}},
-    {"OP-p50-ms", "ms until the reply, median"},
-    {"OP-p99-ms", "ms until the reply, 99th percentile"}};
+    {"OP-p50-ms", "ms until a successful reply, median"},
+    {"OP-p99-ms", "ms until a successful reply, 99th percentile"}};
 
 inline const std::map<std::string, Strings> operations_by_workload = {
     {"echo", {"echo"}},
@@ -54,8 +54,9 @@ inline double quantile(std::vector<double> numbers, double fraction) {
   return numbers[std::min(index, numbers.size() - 1)];
 }
 
-/// Prints a value with about three significant digits.
+/// Prints a value with about three significant digits. A fraction is never rounded up to 1.
 inline std::string format_metric(double value) {
+  if (value < 1) value = std::min(value, 0.999);
   return value >= 100 ? fixed(value, 0) : text(std::setprecision(3), value);
 }
 

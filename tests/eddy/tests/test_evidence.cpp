@@ -146,8 +146,8 @@ TEST_CASE_METHOD(Story, "a finding about Kafka's messages shows their sends, and
                                       says(R"(commit_offsets {"9":0})"));
 }
 
-TEST_CASE_METHOD(Story, "an error is shown with its retry, and the excerpt admits its gaps") {
-  op("n0", "send", R"(["9", 1])");
+TEST_CASE_METHOD(Story, "an error is shown with its retry, but a timeout only with its effects") {
+  op("n0", "send", R"(["9", 1])", "0");
   MessageRecord& error = call("n0", "cas", R"({"key":9,"to":"first"})");
   error.type = "error";
   error.in_reply_to = run.messages[0].msg_id = "1";
@@ -155,8 +155,11 @@ TEST_CASE_METHOD(Story, "an error is shown with its retry, and the excerpt admit
   send("n0", "seq-kv", "read", R"({"key":8})", /*is_lost=*/true);
   call("n0", "cas", R"({"key":9,"to":"second"})");
   run.messages[3].msg_id = "2";
-  CHECK_THAT(timed_out(), says("second") && !says(R"("key":8)") &&
-                              says("trace.txt has 5 messages between servers, 1 of them lost"));
+  op("n1", "send", R"(["9", 2])", "0");
+  CHECK_THAT(checked_as("kafka"),
+             says("second") && !says(R"("key":8)") &&
+                 says("trace.txt has 5 messages between servers, 1 of them lost"));
+  CHECK_THAT(timed_out(), says("first") && !says("second"));
 }
 
 TEST_CASE_METHOD(Story, "after a lost acknowledgement, the trace shows the resent request") {

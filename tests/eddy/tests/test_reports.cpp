@@ -191,7 +191,7 @@ TEST_CASE_METHOD(Reports, "the exit status is the verdict, and each run has its 
   CHECK(command("test -w broadcast --lockstep --time-limit 0.001") == 2);
   CHECK(command("test -w echo --lockstep --limits 'ops<1'") == 1);
   CHECK(command("test -w echo --lockstep") == 0);
-  CHECK_THAT(read("out"), ContainsSubstring("ms until the reply"));
+  CHECK_THAT(read("out"), ContainsSubstring("ms until a successful reply"));
   CHECK(from_text(read("store/eddy/latest/results.json")).at("verdict") == "valid");
   CHECK(command("test -w nothing") == 254);
   const std::filesystem::directory_iterator runs(directory + "/store/eddy");
