@@ -68,6 +68,7 @@ struct Spread {
 /// data, so this also says nothing unless the search finds every value that the reader did return.
 inline std::optional<std::string> describe_absence(const Json& value, const Op& reader,
                                                    const Run& run) {
+  if (run.spoofed_message) return std::nullopt;
   const std::string number = to_text(value);
   std::set<std::string> numbers;
   bool is_an_id = false;

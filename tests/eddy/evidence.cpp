@@ -33,6 +33,8 @@ class Investigation {
     if (finding.kind == FindingKind::runaway)
       show(last_n(10, messages_where([](auto&) { return true; })));
     if (finding.ops.empty()) return;
+    if (run.spoofed_message)
+      details_.push_back(*run.spoofed_message + ". The trace omits or mislabels such messages.");
     for (const std::size_t id : finding.ops) show(run.history[id]);
     const Op& op = run.history[finding.ops.back()];
     if (is_about_failure()) {

@@ -87,6 +87,9 @@ TEST_CASE_METHOD(Story, "eddy says that no message had a value only if no field 
   SECTION("so does a value that came in some encoding") {
     read.result = Json::array({8});
   }
+  SECTION("and a message under a client's id, which eddy does not record") {
+    run.spoofed_message = "n0 sent n1 a message whose src is c1";
+  }
   CHECK_THAT(checked_as("broadcast"), !says("contained") && !says("arrived"));
 }
 

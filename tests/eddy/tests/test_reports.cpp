@@ -167,6 +167,18 @@ TEST_CASE_METHOD(Reports, "a second init_ok is a warning, unless the test is str
   CHECK_THAT(explain_script(script + end, "--strict"), ContainsSubstring("\ninit-twice"));
 }
 
+TEST_CASE_METHOD(Reports, "a report says when a node has sent a message under a client's id") {
+  const auto explain_wrong_echo = [&](const std::string& before) {
+    const std::string reply =
+        R"(echo '{"src":"n0","dest":"c1","body":{"type":"echo_ok","echo":"","in_reply_to":1}}';)";
+    return explain_script("read m; greet; read m;" + before + reply + "cat >&2",
+                          "--time-limit 0.001 --seed 1");
+  };
+  CHECK_THAT(explain_wrong_echo(R"(echo '{"src":"c1","dest":"lin-kv","body":{}}';)"),
+             ContainsSubstring("n0 sent lin-kv a message whose src is c1."));
+  CHECK_THAT(explain_wrong_echo(""), !ContainsSubstring("whose src"));
+}
+
 TEST_CASE_METHOD(Reports, "a failed cas quotes a fraction as the node wrote it") {
   const std::string cas =
       R"(echo '{"src":"n0","dest":"lin-kv","body":{"type":"cas","key":1,"from":0,"to":1.5,)"
