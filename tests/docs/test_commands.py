@@ -14,7 +14,7 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-LEFT_OUT = re.compile(r"(export|chmod|maelstrom|cmake|ctest|scripts/(build|new_node|run_all|test)\.sh)\b")
+LEFT_OUT = re.compile(r"(export|chmod|maelstrom|cmake|ctest|scripts/(build|new_node|run_all|setup|test)\.sh)\b")
 PARTS = re.compile(r"^<!-- fails -->$|^```(sh|text)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
 
