@@ -49,7 +49,7 @@ def main(arguments):
         return print(__doc__)
     if len(arguments) > 1:
         sys.exit(__doc__)
-    sources = [path for path in ROOT.iterdir() if not path.name.startswith(("build", "store", "."))]
+    sources = [path for path in ROOT.iterdir() if not path.name.startswith(("build", "results", "store", "."))]
     files = [ROOT / "README.md", ROOT / "TUTORIAL.md",
              *(file for path in sources for file in path.glob("**/README.md"))]
     with tempfile.TemporaryDirectory() as directory:

@@ -24,7 +24,7 @@ def is_dead(document, link):
 
 
 # Other tests may be creating and deleting files in build/ and store/, so we stay out of those.
-sources = [path for path in root.iterdir() if not path.name.startswith(("build", "store", "."))]
+sources = [path for path in root.iterdir() if not path.name.startswith(("build", "results", "store", "."))]
 documents = [*root.glob("*.md"), *(document for path in sources for document in path.glob("**/*.md"))]
 assert len(documents) > 5
 dead = []
