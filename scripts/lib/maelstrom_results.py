@@ -12,6 +12,10 @@ METRICS = {"msgs/op": r":servers\s+\{[^}]*:msgs-per-op",
 REASON_FIELDS = (":error :lost-count :lost :duplicated-count :duplicated :final-reads :acceptable :errors "
                  ":bad-error-types :anomaly-types :anomalies :ok-fraction").split()
 EDN_TOKEN = re.compile(r'''"(?:\\.|[^"\\])*"|(?:#[\w.]*)?[{[(]|[}\])]|[^\s,"{}[\]()]+''')
+# An exception's class and its message, which ends at the stack trace.
+JAVA_EXCEPTION = re.compile(r"^(?:\w+\.)+[A-Z][\w$]*: (.*?)\n\tat ", re.MULTILINE | re.DOTALL)
+# How much we quote: from the start of a message, from the end of a file, and of each line.
+MESSAGE_LINES, END_LINES, LINE_LENGTH = 25, 10, 240
 
 
 def read_metrics(store):
@@ -57,17 +61,40 @@ def checker_reasons(results):
         yield from reasons or ([] if ":by-f" in fields else [f"{checker[1:]} {text}"])
 
 
+def exception_messages(output):
+    """Returns the messages of the first exception in Maelstrom's output, and of any that made it give up."""
+    matches = filter(None, map(JAVA_EXCEPTION.search, output.split("Jepsen broke. Here's why:")))
+    # The rest of a crash's message is the node's output, for which its log is the better source.
+    return list(dict.fromkeys(match[1].split(" Before crashing")[0] for match in matches))
+
+
+def lines_of(text):
+    """Returns the lines that are neither blank nor a part of a Java stack trace."""
+    return [line for line in text.splitlines() if line.strip() and not line.startswith("\tat ")]
+
+
+def end_of_log(store, reasons):
+    """Returns the last lines of one node's log, preferably of a node that the reasons name."""
+    logs = [log for log in sorted(store.glob("node-logs/*.log")) if log.stat().st_size > 0]
+    if not logs:
+        return []
+    named = re.findall(r"\bn\d+\b", " ".join(reasons))
+    log = next((log for log in logs if log.stem in named), logs[0])
+    lines = log.read_text(errors="replace").splitlines()[-END_LINES:]
+    return [f"the log of {log.stem} ends with:", *(f"  {line}" for line in lines)]
+
+
 def failure_reasons(directory):
-    """Returns a few lines that say why Maelstrom has failed the test in this directory."""
-    results = directory / "store/latest/results.edn"
-    reasons = list(checker_reasons(results.read_text(errors="replace")))[:4] if results.exists() else []
-    # If Maelstrom gave up, for example because a node crashed, its last exception says why.
-    output = (directory / "output.txt").read_text(errors="replace").split("Here's why:")[-1]
-    reasons += re.findall(r"^(?:java|clojure)\.[\w.]+: (.*)", output, re.MULTILINE)[:1]
-    if log := re.search(r"^And to STDERR:\n(.*?)^Full STDERR", output, re.MULTILINE | re.DOTALL):
-        reasons += log[1].strip().splitlines()[-4:]
-    reasons = (reason.replace("#jepsen.history.Op", "").split(" Before crashing")[0] for reason in reasons)
-    return [reason if len(reason) <= 160 else reason[:156] + " ..." for reason in reasons]
+    """Returns the lines that say why Maelstrom has failed the test in this directory."""
+    store = directory / "store/latest"
+    output = (directory / "output.txt").read_text(errors="replace")
+    reasons = [line for message in exception_messages(output) for line in lines_of(message)[:MESSAGE_LINES]]
+    if (store / "results.edn").exists():
+        results = (store / "results.edn").read_text(errors="replace").replace("#jepsen.history.Op", "")
+        reasons += list(checker_reasons(results))[:4]
+    reasons = reasons or lines_of(output)[-END_LINES:]
+    reasons += end_of_log(store, reasons)
+    return [line if len(line) <= LINE_LENGTH else line[:LINE_LENGTH] + " ..." for line in reasons]
 
 
 def verdict_of(directory, status, limits):
