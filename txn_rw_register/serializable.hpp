@@ -13,8 +13,8 @@ class SerializableTransactions {
  public:
   explicit SerializableTransactions(Node& node)
       : log_(node,
-             {.apply = [this](const Json& txn) { return run(txn); },
-              .validate = validate_txn,
+             {.apply = [this](const Json& txn) { return run(parse_txn(txn)); },
+              .validate = parse_txn,
               .save = [this] { return registers_; },
               .load = [this](const Json& state) { registers_ = state.get<Json::object_t>(); }}) {
     // This workload's clients stay connected after a timeout, so the deadline needs no margin. It
@@ -24,15 +24,16 @@ class SerializableTransactions {
       const auto reply = [&node, request](const Json& result) {
         node.reply(request, {{"type", "txn_ok"}, {"txn", result}});
       };
-      log_.submit(read_txn(request), reply);
+      log_.submit(read_field(request.body, "txn"), reply);
     });
   }
 
  private:
-  Json run(const Json& txn) {
-    return run_txn(
-        txn, [this](const Json& key) { return registers_.value(to_text(key), Json()); },
-        [this](const Json& key, const Json& value) { registers_[to_text(key)] = value; });
+  Transaction run(const Transaction& txn) {
+    const auto read = [this](const Json& key) { return registers_.value(to_text(key), Json()); };
+    const auto [result, write_set] = run_txn(txn, read);
+    for (const MicroOp& write : write_set) registers_[to_text(write.key)] = write.value;
+    return result;
   }
 
   Json registers_ = Json::object();  ///< by key, as JSON text

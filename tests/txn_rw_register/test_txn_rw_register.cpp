@@ -334,7 +334,9 @@ TEST_CASE("a transaction may have 9,000 small micro-ops, and may read up to 4 Mi
     CHECK(run(c, "n0", std::vector<Json>(9000, read(1))).size() == 9000);
     run(c, "n0", {write(1, std::string(1'000'000, 'x'))});
     CHECK(run(c, "n0", std::vector<Json>(4, read(1))).size() == 4);
-    CHECK(error_code(c.request("n0", txn(std::vector<Json>(5, read(1))))) == ErrorCode::abort);
+    const Json too_large = txn({write(2, 7), read(1), read(1), read(1), read(1), read(1)});
+    CHECK(error_code(c.request("n0", too_large)) == ErrorCode::abort);
+    CHECK(run(c, "n0", {read(2)})[0][2].is_null());
   }
 }
 
