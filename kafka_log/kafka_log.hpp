@@ -4,12 +4,14 @@
 
 #include <algorithm>
 
+#include "kafka_log/commands.hpp"
 #include "kafka_log/shared_log/shared_log.hpp"
 
 namespace glomers {
+namespace kafka {
 
-/// A state machine on a SharedLog. A command is ["send", key, message] or ["commit", offsets].
-/// The offset of a message is the number of earlier messages with its key.
+/// A state machine on a SharedLog. The offset of a message is the number of earlier messages with
+/// its key.
 class KafkaLog {
  public:
   /// A poll stops once its reply reaches this size. It may overshoot, so that any message fits.
@@ -17,8 +19,8 @@ class KafkaLog {
 
   explicit KafkaLog(Node& node, Time linger = SharedLog::Options().linger)
       : node_(node),
-        log_(node, {.apply = [this](const Json& command) { return apply(command); },
-                    .validate = validate,
+        log_(node, {.apply = [this](const Json& command) { return apply(parse_command(command)); },
+                    .validate = parse_command,
                     .save = [this] { return save(); },
                     .load = [this](const Json& snapshot) { load(snapshot); },
                     .linger = linger}) {
@@ -29,15 +31,13 @@ class KafkaLog {
   }
 
  private:
-  using Offset = std::int64_t;
-  using Offsets = std::map<std::string, Offset>;              ///< by key
   using Messages = std::map<std::string, std::vector<Json>>;  ///< by key and offset
 
   // Requests.
 
   void send(const Message& request) {
-    const auto key = read_field<std::string>(request.body, "key");
-    const Json command = Json::array({"send", key, read_field(request.body, "msg")});
+    const Send command = {.key = read_field<std::string>(request.body, "key"),
+                          .message = read_field(request.body, "msg")};
     log_.submit(command, [this, request](const Json& offset) {
       node_.reply(request, {{"type", "send_ok"}, {"offset", offset}});
     });
@@ -54,14 +54,14 @@ class KafkaLog {
   }
 
   void commit(const Message& request) {
-    auto offsets = read_field<Offsets>(request.body, "offsets");
-    validate_offsets(offsets);
-    std::erase_if(offsets, [this](const auto& it) { return is_committed(it.first, it.second); });
+    Commit command = parse_commit(read_field(request.body, "offsets"));
+    std::erase_if(command.offsets,
+                  [this](const auto& it) { return is_committed(it.first, it.second); });
     const auto reply = [this, request](const Json&) {
       node_.reply(request, {{"type", "commit_offsets_ok"}});
     };
-    if (offsets.empty()) return reply({});
-    log_.submit(Json::array({"commit", offsets}), reply);
+    if (command.offsets.empty()) return reply({});
+    log_.submit(command, reply);
   }
 
   /// A consumer that moves to another node must see its own commits, so this read is linearizable.
@@ -92,35 +92,21 @@ class KafkaLog {
 
   // The state machine.
 
-  static void validate(const Json& command) {
-    const auto is = [&](const char* kind, std::size_t size) {
-      return command.is_array() && command.size() == size && command[0] == kind;
-    };
-    if (is("send", 3) && command[1].is_string()) return;
-    if (is("commit", 2) && command[1].is_object()) return validate_offsets(command[1]);
-    throw_type_error("command", R"(["send", key, message] or ["commit", offsets])", command);
-  }
-
-  static void validate_offsets(const Json& offsets) {
-    for (const auto& [key, offset] : offsets.items()) read_uint53(offset, "offsets." + key);
-  }
-
-  Json apply(const Json& command) {
-    if (command[0] == "send") return apply_send(command[1], command[2]);
-    apply_commit(command[1]);
-    return nullptr;
+  Json apply(const Command& command) {
+    return std::visit([this](const auto& it) { return execute(it); }, command);
   }
 
   /// Returns the message's offset.
-  std::size_t apply_send(const std::string& key, const Json& message) {
-    std::vector<Json>& log = messages_[key];
-    log.push_back(message);
+  Json execute(const Send& command) {
+    std::vector<Json>& log = messages_[command.key];
+    log.push_back(command.message);
     return log.size() - 1;
   }
 
-  void apply_commit(const Json& offsets) {
-    for (const auto& [key, offset] : offsets.items())
+  Json execute(const Commit& command) {
+    for (const auto& [key, offset] : command.offsets)
       if (!is_committed(key, offset)) committed_[key] = offset;
+    return nullptr;
   }
 
   bool is_committed(const std::string& key, Offset offset) const {
@@ -140,5 +126,9 @@ class KafkaLog {
   Offsets committed_;
   SharedLog log_;
 };
+
+}  // namespace kafka
+
+using kafka::KafkaLog;
 
 }  // namespace glomers
