@@ -62,66 +62,82 @@ void LogStore::restart_retry_timer() {
 }
 
 void LogStore::try_append() {
-  const auto on_reply = in_this_round([this](const RpcResult& reply) {
-    if (reply.failed_with(ErrorCode::precondition_failed)) {
-      // The slot may hold an earlier attempt of this round, which reading it will reveal.
-      last_written_slot_ = round_->target_slot;
-    } else {
-      reply.throw_if_failed();
-      round_->outcome.has_appended = true;
-      note_empty(round_->target_slot);
-      round_->found.try_emplace(round_->target_slot, std::move(round_->batches));
-    }
-    round_->needs_append = false;
-  });
+  const auto on_reply = await_reply([this](const RpcResult& reply) { note_append(reply); });
   // L1. A written slot is never null, so this can only succeed by creating the key.
   lin_kv(node_).cas(slot_key(round_->target_slot), nullptr, round_->batches, IfMissing::create,
                     on_reply, {.timeout = rpc_timeout});
 }
 
 void LogStore::read_slot(std::int64_t number) {
-  read(slot_key(number), [this, number](const RpcResult& reply) {
-    if (reply.failed_with(ErrorCode::key_does_not_exist))
-      note_empty(number);
-    else
-      round_->found[number] = reply.get();
-  });
+  const auto on_reply =
+      await_reply([this, number](const RpcResult& reply) { note_slot(number, reply); });
+  lin_kv(node_).read<Json>(slot_key(number), on_reply, {.timeout = rpc_timeout});
 }
 
 void LogStore::read_snapshot() {
-  read(snapshot_key, [this](const RpcResult& reply) {
-    // A snapshot is only a shortcut, so the round goes on if it is missing, old or malformed.
-    round_->needs_snapshot = false;
-    catch_up_cost_ = 0;
-    if (reply.ok() && state_.restore(reply.get())) round_->has_loaded_snapshot = true;
+  const auto on_reply = await_reply([this](const RpcResult& reply) { note_snapshot(reply); });
+  lin_kv(node_).read<Json>(snapshot_key, on_reply, {.timeout = rpc_timeout});
+}
+
+/// Returns the callback for a request that is about to be sent. It ignores a timeout, because the
+/// round has its own retry timer.
+Node::RpcCallback LogStore::await_reply(const NoteReply& note) {
+  return in_this_round([this, note, sent_at = node_.now()](const RpcResult& reply) {
+    if (!reply.failed_with(ErrorCode::timeout)) advance_round(note, reply, sent_at);
   });
 }
 
-void LogStore::read(const std::string& key, Node::RpcCallback on_reply) {
-  lin_kv(node_).read<Json>(key, in_this_round(std::move(on_reply)), {.timeout = rpc_timeout});
-}
-
-/// Wraps the callback of a request of the current round. An unusable reply counts as no reply.
-Node::RpcCallback LogStore::in_this_round(Node::RpcCallback on_reply) {
-  return [this, on_reply = std::move(on_reply), round = rounds_ended_,
-          sent_at = node_.now()](const RpcResult& reply) {
-    if (round != rounds_ended_ || reply.failed_with(ErrorCode::timeout)) return;
-    try {
-      on_reply(reply);
-      apply_found_slots();
-      round_->outcome.round_trip = node_.now() - sent_at;
-      round_->heard_at = node_.now();
-      restart_retry_timer();
-    } catch (...) {
-      node_.log("cannot use a reply of lin-kv at slot " + std::to_string(state_.next_slot()) +
-                ": " + RpcError::from_current_exception().what());
-    }
-    const bool has_all_slots = state_.next_slot() >= round_->read_limit;
-    if (has_all_slots && !round_->needs_append && !round_->needs_snapshot) end_round();
+/// Wraps a callback, so that it does nothing once the current round has ended.
+Node::RpcCallback LogStore::in_this_round(Node::RpcCallback callback) {
+  return [this, callback = std::move(callback), round = rounds_ended_](const RpcResult& reply) {
+    if (round == rounds_ended_) callback(reply);
   };
 }
 
-// Results.
+// Replies.
+
+/// An unusable reply counts as no reply, so it does not postpone the retry.
+void LogStore::advance_round(const NoteReply& note, const RpcResult& reply, Time sent_at) {
+  try {
+    note(reply);
+    apply_found_slots();
+    round_->outcome.round_trip = node_.now() - sent_at;
+    round_->heard_at = node_.now();
+    restart_retry_timer();
+  } catch (...) {
+    node_.log("cannot use a reply of lin-kv at slot " + std::to_string(state_.next_slot()) + ": " +
+              RpcError::from_current_exception().what());
+  }
+  const bool has_all_slots = state_.next_slot() >= round_->read_limit;
+  if (has_all_slots && !round_->needs_append && !round_->needs_snapshot) end_round();
+}
+
+void LogStore::note_append(const RpcResult& reply) {
+  if (reply.failed_with(ErrorCode::precondition_failed)) {
+    // The slot may hold an earlier attempt of this round, which reading it will reveal.
+    last_written_slot_ = round_->target_slot;
+  } else {
+    reply.throw_if_failed();
+    round_->outcome.has_appended = true;
+    note_empty(round_->target_slot);
+    round_->found.try_emplace(round_->target_slot, std::move(round_->batches));
+  }
+  round_->needs_append = false;
+}
+
+void LogStore::note_slot(std::int64_t number, const RpcResult& reply) {
+  if (reply.failed_with(ErrorCode::key_does_not_exist))
+    note_empty(number);
+  else
+    round_->found[number] = reply.get();
+}
+
+/// A snapshot is only a shortcut, so the round goes on if it is missing, old or malformed.
+void LogStore::note_snapshot(const RpcResult& reply) {
+  round_->needs_snapshot = false;
+  catch_up_cost_ = 0;
+  if (reply.ok() && state_.restore(reply.get())) round_->has_loaded_snapshot = true;
+}
 
 /// The log ended at or before this slot, so the round does not wait for reads beyond it.
 void LogStore::note_empty(std::int64_t number) {

@@ -74,15 +74,22 @@ class LogStore {
     std::map<std::int64_t, Json> found = {};  ///< slots that cannot be applied yet
   };
 
+  /// Records in the round what a reply says, or throws if the reply is unusable.
+  using NoteReply = std::function<void(const RpcResult& reply)>;
+
   bool is_snapshot_worth_reading() const;
   void send_requests();
   void restart_retry_timer();
   void try_append();
   void read_slot(std::int64_t number);
   void read_snapshot();
-  void read(const std::string& key, Node::RpcCallback on_reply);
-  Node::RpcCallback in_this_round(Node::RpcCallback on_reply);
+  Node::RpcCallback await_reply(const NoteReply& note);
+  Node::RpcCallback in_this_round(Node::RpcCallback callback);
 
+  void advance_round(const NoteReply& note, const RpcResult& reply, Time sent_at);
+  void note_append(const RpcResult& reply);
+  void note_slot(std::int64_t number, const RpcResult& reply);
+  void note_snapshot(const RpcResult& reply);
   void note_empty(std::int64_t number);
   void apply_found_slots();
   void end_round();
