@@ -13,10 +13,16 @@ LinkMessage Link::send() {
   ensure(peer_ || seq_of(omitted_) == base_seq_,
          "B1: without a target incarnation, a message omits only its base");
 
-  LinkMessage message = {next_, log_.own_id(), peer_, repair_epoch_, base_seq_, log_.seq(), {}, {}};
-  message.ranges = log_.ranges_after(omitted_);
-  if (!unapplied_.empty())
-    message.nack = {unapplied_.rbegin()->second.repair_epoch, log_.versions()};
+  std::optional<Nack> nack;
+  if (!unapplied_.empty()) nack = {unapplied_.rbegin()->second.repair_epoch, log_.versions()};
+  LinkMessage message = {.kind = next_,
+                         .from = log_.own_id(),
+                         .to = peer_,
+                         .repair_epoch = repair_epoch_,
+                         .base_seq = base_seq_,
+                         .seq = log_.seq(),
+                         .ranges = log_.ranges_after(omitted_),
+                         .nack = std::move(nack)};
 
   unapplied_.clear();
   next_ = LinkMessage::Kind::delta;
