@@ -4,8 +4,8 @@
 
 namespace glomers::shared_log {
 
-/// Chooses a node's leader: the lowest-numbered leader that answers, or else the node itself (rule
-/// 1). There is no election, because no guarantee depends on the choice. A node only follows
+/// Chooses a node's leader: the lowest-numbered leader that answers, or else the node itself.
+/// There is no election, because no guarantee depends on the choice. A node only follows
 /// lower-numbered nodes, so forwards never go in circles.
 class LeaderChoice {
  public:

@@ -35,7 +35,7 @@ void LogStore::run_round(Json batches, std::function<void(Outcome)> done) {
 }
 
 /// A new node may be missing the whole log, so it always tries the snapshot. Any other node reads
-/// slots until they have cost as much as the snapshot would have (rule 5).
+/// slots until they have cost as much as the snapshot would have.
 bool LogStore::is_snapshot_worth_reading() const {
   return state_.next_slot() == 0 || catch_up_cost_ >= state_.snapshot_bytes();
 }
@@ -164,7 +164,7 @@ void LogStore::end_round() {
   round.done(round.outcome);
 }
 
-/// Rule 4. A node cannot know how far behind it is, so it has to guess how far to read ahead.
+/// Read-ahead: a node cannot know how far behind it is, so it has to guess.
 std::int64_t LogStore::next_read_ahead(const Round& round) const {
   if (rounds_behind_ == 0) return 0;
   // About this many slots can follow a snapshot before the next snapshot is due.

@@ -51,7 +51,7 @@ class LogStore {
   /// How long the current round has gone without a reply, or 0 if there is no round.
   Time silence() const { return round_ ? node_.now() - round_->heard_at : 0s; }
 
-  /// Saves a snapshot once the unsaved slots cost as much to read as a snapshot does (rule 5).
+  /// Saves a snapshot once the unsaved slots cost as much to read as a snapshot does.
   void save_snapshot_if_due();
 
  private:
