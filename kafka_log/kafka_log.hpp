@@ -38,8 +38,9 @@ class KafkaLog {
   void send(const Message& request) {
     const Send command = {.key = read_field<std::string>(request.body, "key"),
                           .message = read_field(request.body, "msg")};
-    log_.submit(command, [this, request](const Json& offset) {
-      node_.reply(request, {{"type", "send_ok"}, {"offset", offset}});
+    log_.submit(command, [this, request](const Result<Json>& offset) {
+      if (!offset.ok()) return node_.reply(request, offset.error().to_body());
+      node_.reply(request, {{"type", "send_ok"}, {"offset", offset.get()}});
     });
   }
 
@@ -57,10 +58,11 @@ class KafkaLog {
     Commit command = parse_commit(read_field(request.body, "offsets"));
     std::erase_if(command.offsets,
                   [this](const auto& it) { return is_committed(it.first, it.second); });
-    const auto reply = [this, request](const Json&) {
+    const auto reply = [this, request](const Result<Json>& outcome) {
+      if (!outcome.ok()) return node_.reply(request, outcome.error().to_body());
       node_.reply(request, {{"type", "commit_offsets_ok"}});
     };
-    if (command.offsets.empty()) return reply({});
+    if (command.offsets.empty()) return reply(Json());
     log_.submit(command, reply);
   }
 

@@ -21,8 +21,9 @@ class SerializableTransactions {
     // still lets the log drop the transactions for which nobody is waiting.
     node.set_reply_deadline(5s);
     node.on("txn", [this, &node](const Message& request) {
-      const auto reply = [&node, request](const Json& result) {
-        node.reply(request, {{"type", "txn_ok"}, {"txn", result}});
+      const auto reply = [&node, request](const Result<Json>& result) {
+        if (!result.ok()) return node.reply(request, result.error().to_body());
+        node.reply(request, {{"type", "txn_ok"}, {"txn", result.get()}});
       };
       log_.submit(read_field(request.body, "txn"), reply);
     });

@@ -20,9 +20,10 @@ class List {
                     .save = [this] { return values_; },
                     .load = [this](const Json& state) { state.get_to(values_); }}) {
     node.on("push", [this, &node](const Message& request) {
-      log_.submit(request.body.at("value"), [&node, request](const Json& position) {
+      log_.submit(request.body.at("value"), [&node, request](const Result<Json>& position) {
+        if (!position.ok()) return node.reply(request, position.error().to_body());
         if (request.body.at("value") == "throw") throw std::runtime_error("as requested");
-        node.reply(request, {{"type", "push_ok"}, {"position", position}});
+        node.reply(request, {{"type", "push_ok"}, {"position", position.get()}});
       });
     });
     node.on("list", [this, &node](const Message& request) {

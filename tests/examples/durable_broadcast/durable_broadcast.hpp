@@ -14,7 +14,8 @@ class DurableBroadcast {
                     .save = [this] { return values_; },
                     .load = [this](const Json& snapshot) { load(snapshot); }}) {
     node.on("broadcast", [this, &node](const Message& request) {
-      const auto acknowledge = [&node, request](const Json&) {
+      const auto acknowledge = [&node, request](const Result<Json>& outcome) {
+        if (!outcome.ok()) return node.reply(request, outcome.error().to_body());
         node.reply(request, {{"type", "broadcast_ok"}});
       };
       log_.submit(read_field(request.body, "message"), acknowledge);

@@ -13,7 +13,8 @@ int main() {
                        .load = [&](const Json& snapshot) { snapshot.get_to(sum); }});
 
   node.on("add", [&](const Message& request) {
-    log.submit(read_field(request.body, "delta"), [&, request](const Json& /* new sum */) {
+    log.submit(read_field(request.body, "delta"), [&, request](const Result<Json>& new_sum) {
+      if (!new_sum.ok()) return node.reply(request, new_sum.error().to_body());
       node.reply(request, {{"type", "add_ok"}});
     });
   });
