@@ -22,7 +22,7 @@ class List {
     node.on("push", [this, &node](const Message& request) {
       log_.submit(request.body.at("value"), [&node, request](const Result<Json>& position) {
         if (!position.ok()) return node.reply(request, position.error().to_body());
-        if (request.body.at("value") == "throw") throw std::runtime_error("as requested");
+        if (request.body.at("value") == "throw") throw RpcError(ErrorCode::abort, "as requested");
         node.reply(request, {{"type", "push_ok"}, {"position", position.get()}});
       });
     });
