@@ -24,6 +24,18 @@ TEST_CASE("the simple solution rejects malformed requests") {
     check_malformed("txn_rw_register/simple_txn_rw_register", body);
 }
 
+TEST_CASE("the simple solution replicates the timestamp that it has applied") {
+  SimpleNode node("txn_rw_register");
+  node.deliver("c1", {{"type", "txn"}, {"txn", {{"w", 1, "own"}}}});
+  const int time = node.sent.at(0).at("time");
+  const auto value_after_write_at = [&](int peer_time) {
+    node.deliver("n1", {{"type", "replicate"}, {"time", peer_time}, {"writes", {{"1", "peer"}}}});
+    return node.deliver("c1", {{"type", "txn"}, {"txn", {{"r", 1, nullptr}}}}).at("txn")[0][2];
+  };
+  CHECK(value_after_write_at(time - 1) == "own");
+  CHECK(value_after_write_at(time) == "peer");  // n1 wins a tie
+}
+
 TEST_CASE("the simple solution rejects internal messages from a client") {
   SimpleNode node("txn_rw_register");
   CHECK(error_code(node.deliver("c1", {{"type", "replicate"}})) == ErrorCode::not_supported);
