@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -23,8 +24,9 @@ class Process {
     argv.push_back(nullptr);
     if (!errors_) throw std::runtime_error("cannot create a temporary file");
     const Pipe in = make_pipe(), out = make_pipe();
-    pid_ = fork();
-    if (pid_ == 0) {
+    const pid_t pid = fork();
+    if (pid < 0) throw std::runtime_error("cannot create a process");
+    if (pid == 0) {
       dup2(in.read_end, STDIN_FILENO);
       dup2(out.write_end, STDOUT_FILENO);
       dup2(fileno(errors_), STDERR_FILENO);
@@ -32,6 +34,7 @@ class Process {
       execv(argv[0], argv.data());
       _exit(127);
     }
+    pid_ = pid;
     close(in.read_end);
     close(out.write_end);
     input_ = in.write_end;
@@ -42,9 +45,9 @@ class Process {
     close_input();
     close_output();
     std::fclose(errors_);
-    if (pid_ < 0) return;
+    if (!pid_) return;
     send_signal(SIGKILL);
-    waitpid(pid_, nullptr, 0);
+    wait();
   }
 
   Process(const Process&) = delete;
@@ -85,20 +88,21 @@ class Process {
   /// Waits until the process exits, and returns everything that it wrote to standard error.
   std::string read_errors() {
     siginfo_t ignored;
-    if (pid_ >= 0) waitid(P_PID, pid_, &ignored, WEXITED | WNOWAIT);  // leaves the status to wait()
+    if (pid_) waitid(P_PID, *pid_, &ignored, WEXITED | WNOWAIT);  // leaves the status to wait()
     lseek(fileno(errors_), 0, SEEK_SET);
     std::string text;
     while (read_some(fileno(errors_), text)) continue;
     return text;
   }
 
-  void send_signal(int number) { kill(pid_, number); }
-  void wait_until_stopped() { waitpid(pid_, nullptr, WUNTRACED); }
+  void send_signal(int number) { kill(pid_.value(), number); }
+  void wait_until_stopped() { waitpid(pid_.value(), nullptr, WUNTRACED); }
 
   /// Waits until the process exits. Returns its exit status, or 1000 + the signal that killed it.
   int wait() {
     int status = 0;
-    waitpid(std::exchange(pid_, -1), &status, 0);
+    waitpid(pid_.value(), &status, 0);
+    pid_.reset();
     return WIFSIGNALED(status) ? 1000 + WTERMSIG(status) : WEXITSTATUS(status);
   }
 
@@ -121,7 +125,7 @@ class Process {
     return n > 0;
   }
 
-  int pid_ = -1;
+  std::optional<pid_t> pid_;  ///< empty after wait(), rather than -1, which means every process
   int input_ = -1, output_ = -1;
   std::FILE* const errors_ = std::tmpfile();
   std::string buffered_output_;
