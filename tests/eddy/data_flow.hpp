@@ -91,32 +91,18 @@ inline std::optional<std::string> describe_absence(const Json& value, const Op& 
               number, '.');
 }
 
-/// Returns the first lost message among a request, its retries and their replies, or null if a
-/// reply arrived during the operation. A retry has the same content, and no other operation as its
-/// cause.
-inline const MessageRecord* unrepaired_loss(const MessageRecord& request, const Op& op,
-                                            const Run& run) {
-  std::set<std::string> ids;
-  const MessageRecord* lost = nullptr;
-  for (const MessageRecord& sent : run.messages) {
-    if (&sent < &request || !op.spans(sent.sent_at)) continue;
-    const bool is_attempt = sent.has_link_of(request) && sent.type == request.type &&
-                            sent.fields == request.fields && sent.cause.value_or(op.id) == op.id;
-    const bool is_reply =
-        sent.is_reply() && sent.dest == request.src && ids.contains(sent.in_reply_to);
-    if (is_reply && op.spans(sent.arrived_at)) return nullptr;
-    if (is_attempt) ids.insert(sent.msg_id);
-    if ((is_attempt || is_reply) && sent.is_lost() && !lost) lost = &sent;
-  }
-  return lost;
+/// Returns the request that a message answers, or else the message itself.
+inline const MessageRecord& start_of_exchange(const MessageRecord& sent, const Run& run) {
+  if (sent.request) return run.messages[*sent.request];
+  for (const MessageRecord* other = &sent; sent.is_reply() && other > run.messages.data();)
+    if (sent.answers(*--other)) return *other;
+  return sent;
 }
 
-/// Returns the request that a message answers, or null.
-inline const MessageRecord* request_of(const MessageRecord& reply, const Run& run) {
-  if (reply.request) return &run.messages[*reply.request];
-  for (const MessageRecord* sent = &reply; reply.is_reply() && sent > run.messages.data();)
-    if (reply.answers(*--sent)) return sent;
-  return nullptr;
+/// Returns the operations that were in progress on a node when it sent the message.
+inline Ops ops_during(const MessageRecord& sent, const Run& run) {
+  return where(run.history,
+               [&](const Op& op) { return op.node == sent.src && op.spans(sent.sent_at); });
 }
 
 /// Returns a request's field "key", or null.

@@ -5,10 +5,8 @@
 //
 //   follow_item     Where did a value go, between the operation that sent it and a read?
 //   follow_number   What did the services tell the node about a sum, an offset or an id?
-//   follow_adds     Which messages did the counter's sum depend on?
+//   follow_sum      What did the counter's nodes last tell each other, and which messages failed?
 //   follow_failure  What did a request cause before it failed?
-//
-// A rule blames a fault only if the fault can explain the finding and nothing has made up for it.
 
 #include "tests/eddy/data_flow.hpp"
 #include "tests/eddy/trace.hpp"
@@ -19,12 +17,6 @@ namespace {
 constexpr std::size_t max_ops = 7;
 constexpr std::size_t max_messages = 20;
 constexpr std::size_t max_faults = 3;
-
-/// Returns a phrase such as "n0's 'gossip' to n1".
-std::string name_of(const MessageRecord& sent) {
-  const std::string noun = sent.type.empty() ? "message" : "'" + sent.type + "'";
-  return text(sent.src, "'s ", sent.request ? "reply" : noun, " to ", sent.dest);
-}
 
 class Investigation {
  public:
@@ -64,7 +56,7 @@ class Investigation {
     trace.add_faults(run_);
     trace.faults = first_n(max_faults, trace.faults);
     std::ranges::sort(trace.messages);
-    return {finding_.problem + (culprit_.empty() ? "" : "; " + culprit_) + '.', details_, trace};
+    return {details_, trace};
   }
 
  private:
@@ -88,13 +80,13 @@ class Investigation {
   void show(const MessageRecord& sent) {
     if (messages_.size() >= max_messages || contains(messages_, &sent)) return;
     messages_.push_back(&sent);
-    const MessageRecord* const request = request_of(sent, run_);
-    if (request) show(*request);
+    const MessageRecord& request = start_of_exchange(sent, run_);
+    show(request);
     if (sent.is_request()) show_next(sent, [&](const auto& next) { return next.answers(sent); });
     // For a failed operation we show all that it caused, so any other request is not its retry.
-    if (!request || sent.type != "error" || is_about_failure()) return;
+    if (sent.type != "error" || is_about_failure()) return;
     show_next(sent, [&](const MessageRecord& next) {
-      return next.has_link_of(*request) && next.is_request() && key_of(next) == key_of(*request);
+      return next.has_link_of(request) && next.is_request() && key_of(next) == key_of(request);
     });
   }
 
@@ -121,8 +113,7 @@ class Investigation {
   /// If it is a reply, the retry is on the link of its request.
   void show_loss(const MessageRecord& lost) {
     show(lost);
-    const MessageRecord* const request = request_of(lost, run_);
-    const MessageRecord& earlier = request ? *request : lost;
+    const MessageRecord& earlier = start_of_exchange(lost, run_);
     Messages next = messages_where([&](const MessageRecord& sent) {
       return &sent >= &earlier && sent.has_link_of(earlier) &&
              sent.is_reply() == earlier.is_reply();
@@ -132,24 +123,7 @@ class Investigation {
     show(first_n(1, next));
   }
 
-  /// Continues the finding's sentence. Returns false if there already is a culprit.
-  bool blame(const std::string& culprit) {
-    if (!culprit_.empty()) return false;
-    culprit_ = culprit;
-    return true;
-  }
-
-  void blame_loss(const MessageRecord& lost) {
-    if (blame(name_of(lost) + " was lost " + cause_of_loss(lost))) show_loss(lost);
-  }
-
-  void blame_staleness(const Source& source) {
-    if (source.last_reply().reply_source == ReplySource::stale_state &&
-        blame(name_of(source.last_reply()) + " was stale"))
-      show(*source.replies.back());
-  }
-
-  /// A kill erases a node's memory, but we cannot know what was in it, so this blames nobody.
+  /// A kill erases a node's memory, so it matters even if it affected no message.
   void show_kills_before(const Op& op) {
     const Time begin = ops_.size() == 1 ? 0s : std::ranges::min(ops_, {}, &Op::id)->invoked_at;
     faults_ = where(run_.faults, [&](const Fault& fault) {
@@ -196,39 +170,35 @@ class Investigation {
                               reader.node, " that returned the value ", item.value, " was ",
                               earlier.back()->name(), '.'));
     } else if (reader.node != origin.node) {
-      follow_copies(item, spread, reader);
+      show_replication(item, spread, reader);
     }
-    for (const Source& source : sources)
-      if (!source.writes.empty() && mentions(*source.writes.back()->request, item.value) &&
-          !mentions(source.last_reply(), item.value))
-        blame_staleness(source);
     show(sources);
     if (item.key.is_null())
       describe_final_reads(
           [&](const Op& op) { return contains(op.result, item.value) ? "present" : "missing"; });
   }
 
-  /// A chance is a message from a server with the item to the reader's node, or if there is none,
-  /// to any server without the item. A copy is a chance that mentions the item.
-  void follow_copies(const Item& item, const Spread& spread, const Op& reader) {
-    const auto is_chance = [&](const MessageRecord& sent) {
+  /// Shows what the servers that had the item sent to the reader's node, or if they sent it
+  /// nothing, to the other servers that never got the item.
+  void show_replication(const Item& item, const Spread& spread, const Op& reader) {
+    const auto could_carry_item = [&](const MessageRecord& sent) {
       return spread.knows(sent.src, sent.sent_at) && sent.sent_at < reader.completed_at &&
              (!sent.is_reply() || mentions(sent, item));
     };
-    Messages chances =
-        messages_where([&](auto& sent) { return sent.dest == reader.node && is_chance(sent); });
-    if (chances.empty())
-      chances =
-          messages_where([&](auto& sent) { return !spread.knows(sent.dest) && is_chance(sent); });
-    Messages copies = chances;
+    Messages relevant = messages_where(
+        [&](auto& sent) { return sent.dest == reader.node && could_carry_item(sent); });
+    if (relevant.empty())
+      relevant = messages_where(
+          [&](auto& sent) { return !spread.knows(sent.dest) && could_carry_item(sent); });
+    Messages copies = relevant;
     std::erase_if(copies, [&](const MessageRecord* sent) { return !mentions(*sent, item); });
 
-    if (!copies.empty() && copies[0]->is_lost() && !spread.knows(reader.node, reader.completed_at))
-      blame_loss(*copies[0]);
+    if (!copies.empty() && copies[0]->is_lost()) show_loss(*copies[0]);
     show(first_n(3, copies));
-    if (copies.empty() && !chances.empty())  // the first chance, and the message before it
+    if (copies.empty() && !relevant.empty())  // the link just before and after the item was known
       show(last_n(2, messages_where([&](const MessageRecord& sent) {
-                    return &sent <= chances[0] && sent.has_link_of(*chances[0]) && !sent.is_reply();
+                    return &sent <= relevant[0] && sent.has_link_of(*relevant[0]) &&
+                           !sent.is_reply();
                   })));
     if (spread.knows(reader.node)) return;
     for (const auto& [server, path] : spread.paths) show(path);
@@ -252,32 +222,25 @@ class Investigation {
   // Numbers.
 
   void follow_number(const Op& op) {
-    std::int64_t sum = 0;
-    for (const Op& add : run_.history)
-      if (add.ok("add")) sum += add.argument.get<std::int64_t>();
-    const bool is_low = finding_.kind == FindingKind::forgotten_commit ||
-                        (finding_.kind == FindingKind::wrong_sum && op.result < sum);
-
+    using enum FindingKind;
     const std::vector<Source> sources = sources_of(op, finding_.key, calls_);
-    if (is_low) {
-      for (const Source& source : sources) blame_staleness(source);
-      for (const Source& source : sources)
-        if (describe_decrease(source)) break;
-    }
-    if (run_.options.workload == "g-counter") follow_adds(op, is_low);
+    if (finding_.kind == wrong_sum || finding_.kind == forgotten_commit)
+      for (const Source& source : sources) describe_decrease(source);
     show(sources);
+    if (finding_.kind == wrong_sum)
+      describe_final_reads([](const Op& read) { return to_text(read.result); });
+    if (finding_.kind == wrong_sum || finding_.kind == impossible_read) follow_sum(op);
   }
 
   /// Sums and committed offsets only grow, so this shows the last write that lowered such a number.
-  bool describe_decrease(const Source& source) {
+  void describe_decrease(const Source& source) {
     const auto is_read = [](const Call* call) { return call->request->type == "read"; };
     const auto is_lower = [](const Call* later, const Call* earlier) {
       return later->written.is_number() && earlier->written.is_number() &&
              later->written < earlier->written;
     };
     const auto found = std::adjacent_find(source.writes.rbegin(), source.writes.rend(), is_lower);
-    if (found == source.writes.rend() || std::ranges::none_of(source.replies, is_read))
-      return false;
+    if (found == source.writes.rend() || std::ranges::none_of(source.replies, is_read)) return;
     const MessageRecord& write = *found[0]->request;
     details_.push_back(text(write.src, "'s ", write.type, " lowered ", source.name, " from ",
                             found[1]->written, " to ", found[0]->written, '.'));
@@ -286,50 +249,28 @@ class Investigation {
                   return is_read(&call) && call.reply->dest == write.src &&
                          call.reply->arrived_at <= write.sent_at;
                 })));
-    return true;
   }
 
-  /// A sum does not say which add is wrong. Unless the services have explained the sum, this shows
-  /// the last add whose messages went wrong in a way that fits, and the last message of each peer.
-  void follow_adds(const Op& read, bool is_low) {
-    if (finding_.kind == FindingKind::wrong_sum)
-      describe_final_reads([](const Op& op) { return to_text(op.result); });
-    if (!messages_.empty()) return;
-    const bool is_behind = is_low && std::ranges::any_of(run_.history, [&](const Op& op) {
-                             return op.is_final && op.ok() && op.result > read.result;
-                           });
-    const Messages suspects = messages_where([&](const MessageRecord& sent) {
-      const Op* const add = sent.cause ? &run_.history[*sent.cause] : nullptr;
-      if (!add || add->f != "add" || add->argument == 0 || read.precedes(*add)) return false;
-      if (is_behind) return sent.dest == read.node && sent.is_lost() && !sent.is_reply();
-      if (is_low) return sent.type == "error" && is_last_word(sent, *add);
-      return sent.status == DeliveryStatus::duplicated || (sent.is_reply() && sent.is_lost()) ||
-             sent.reply_source == ReplySource::injected_error;
-    });
-    for (const MessageRecord* suspect : last_n(1, suspects)) {
-      show(run_.history[*suspect->cause]);
-      show(*suspect);
-      if (suspect->is_lost()) show_loss(*suspect);
-    }
-
+  /// We cannot search the messages for an add, because a sum hides its terms. So this shows the
+  /// last error, the last lost or duplicated message of each type, and the last message from each
+  /// peer.
+  void follow_sum(const Op& read) {
+    std::map<std::pair<DeliveryStatus, std::string>, const MessageRecord*> last_faulty;
     std::map<std::string, const MessageRecord*> last_by_peer;
-    for (const MessageRecord& sent : run_.messages)
-      if (sent.dest == read.node && !sent.request && sent.fields != "{}" &&
-          sent.sent_at < read.completed_at && (is_behind || !sent.is_lost()))
+    for (const MessageRecord& sent : run_.messages) {
+      if (sent.sent_at >= read.completed_at) break;
+      if (sent.is_lost() || sent.status == DeliveryStatus::duplicated || sent.type == "error")
+        last_faulty[{sent.status, sent.type}] = &sent;
+      if (sent.dest == read.node && !sent.request && sent.fields != "{}")
         last_by_peer[sent.src] = &sent;
-    for (const auto& [peer, sent] : last_by_peer) {
-      if (sent->is_lost()) blame_loss(*sent);
-      show(*sent);
     }
-  }
-
-  /// Whether the node acknowledged the operation after this input, without sending anything else.
-  bool is_last_word(const MessageRecord& input, const Op& op) const {
-    return op.ok() && op.spans(input.arrived_at) &&
-           std::ranges::none_of(run_.messages, [&](const MessageRecord& sent) {
-             return sent.sent_at >= input.arrived_at && sent.sent_at <= op.completed_at &&
-                    sent.src == op.node;
-           });
+    for (const auto& [status_and_type, sent] : last_faulty) {
+      show(*sent);
+      show(last_n(2, ops_during(start_of_exchange(*sent, run_), run_)));
+    }
+    for (const auto& [peer, sent] : last_by_peer) show(*sent);
+    for (const auto& [status_and_type, sent] : last_faulty)
+      if (sent->is_lost()) show_loss(*sent);
   }
 
   // Failed requests.
@@ -344,7 +285,11 @@ class Investigation {
         for (const std::string& type : other.successes()) last_successes[type] = other.id;
     if (op.has_timed_out && last_successes.empty() && run_.messages.empty() && run_.faults.empty())
       details_.push_back(silence_hint);
-    if (op.has_timed_out) blame_timeout(op);
+    Strings faults;
+    for (const Fault* fault : run_.faults_during(op)) faults.push_back(fault->description);
+    if (!faults.empty())
+      details_.push_back(
+          text("Faults during ", op.name(), ": ", abbreviate(join(faults, "; "), 200), '.'));
 
     const Ops failures = where(run_.history, [&](const Op& other) {
       const auto success = last_successes.find(other.last_request());
@@ -375,29 +320,12 @@ class Investigation {
     });
   }
 
-  /// A short pause cannot explain a timeout, but even a short crash loses the request.
-  void blame_timeout(const Op& op) {
-    for (const Fault& fault : run_.faults) {
-      const Time overlap =
-          std::min(fault.ended_at, op.completed_at) - std::max(fault.began_at, op.invoked_at);
-      const bool is_pause = fault.kind == FaultKind::pause;
-      const Time needed = is_pause ? (op.completed_at - op.invoked_at) / 2 : 0s;
-      if (contains(fault.victims, op.node) && overlap >= needed)
-        blame(text(op.node, is_pause ? " was paused at " : " was killed at ",
-                   format_time(fault.began_at)));
-    }
-    for (const MessageRecord* sent : last_n(max_messages, caused_by(op)))
-      if (const auto* lost = sent->is_request() ? unrepaired_loss(*sent, op, run_) : nullptr)
-        blame_loss(*lost);
-  }
-
   const Finding& finding_;
   const Run& run_;
   std::map<std::string, std::vector<Call>> calls_;
   Ops ops_;
   Messages messages_;
   std::vector<const Fault*> faults_;
-  std::string culprit_;
   Strings details_;
 };
 

@@ -1,4 +1,4 @@
-// Tests what eddy shows and whom it blames, on small runs that are written by hand.
+// Tests which facts eddy shows, on small runs that are written by hand.
 
 #include "tests/eddy/report.hpp"
 #include "tests/eddy/workloads/workload.hpp"
@@ -93,50 +93,43 @@ TEST_CASE_METHOD(Story, "eddy says that no message had a value only if no field 
   CHECK_THAT(checked_as("broadcast"), !says("contained") && !says("arrived"));
 }
 
-TEST_CASE_METHOD(Story, "a loss is blamed with its retry, unless the retry had the value") {
+TEST_CASE_METHOD(Story, "a lost message is shown with its retry, but is not part of the finding") {
   op("n0", "broadcast", "7");
   send("n0", "n1", "gossip", R"({"v":7})", /*is_lost=*/true);
-  MessageRecord& retry = send("n0", "n1", "gossip", R"({"v":32767})");
+  send("n0", "n1", "gossip", R"({"v":32767})");
   op("n1", "read", "null", "[]");
-  CHECK_THAT(checked_as("broadcast"), says("to n1 was lost") && says(R"({"v":32767})"));
-  retry.fields = R"({"v":7})";
-  CHECK_THAT(checked_as("broadcast"), !says("was lost"));
+  CHECK_THAT(checked_as("broadcast"), says("the read #1 on n1.\n") &&
+                                          says(R"({"v":7}, LOST by the network)") &&
+                                          says(R"({"v":32767})"));
 }
 
-TEST_CASE_METHOD(Story, "a loss is not blamed if the node had the value and then forgot it") {
+TEST_CASE_METHOD(Story, "if a node forgets a value, the trace shows the last read that had it") {
   op("n0", "broadcast", "7");
   send("n0", "n1", "gossip", R"({"v":7})", /*is_lost=*/true);
   op("n1", "read", "null", "[7]");
   op("n1", "read", "null", "[]");
-  CHECK_THAT(checked_as("broadcast"), says("#1 on n1: ok [7]") && !says("was lost"));
+  CHECK_THAT(checked_as("broadcast"), says("#1 on n1: ok [7]") && !says("LOST"));
 }
 
-TEST_CASE_METHOD(Story, "a stale reply can explain a sum that is too low, but not too high") {
+TEST_CASE_METHOD(Story, "a stale reply is labelled, but is not part of the finding") {
   op("n0", "add", "5");
   call("n0", "write", R"({"key":"sum","value":5})");
   call("n1", "cas", R"({"from":0,"key":"sum","to":0})").reply_source = ReplySource::stale_state;
   call("n1", "read", R"({"key":"sum"})", R"({"value":0})").reply_source = ReplySource::stale_state;
-  Op& read = op("n1", "read", "null", "0");
-  read.is_final = true;
-  CHECK_THAT(checked_as("g-counter"),
-             says("to n1 was stale") && says("seq-kv write") && !says("lowered"));
-  read.result = 6;
-  CHECK_THAT(checked_as("g-counter"), !says("was stale"));
+  op("n1", "read", "null", GENERATE("0", "6")).is_final = true;
+  CHECK_THAT(checked_as("g-counter"), says("the adds sum to 5.\n") &&
+                                          says(R"({"value":0}, STALE)") && says("seq-kv write") &&
+                                          !says("lowered"));
 }
 
-TEST_CASE_METHOD(Story,
-                 "a timeout shows what it caused, and blames only a loss that was not repaired") {
+TEST_CASE_METHOD(Story, "a timeout shows what it caused, including a loss") {
   op("n0", "assign", R"(["9"])");
   MessageRecord& request = send("n0", "seq-kv", "read", R"({"key":9})", /*is_lost=*/true);
   request.msg_id = "1";
   request.cause = 0;
   send("n0", "n1", "foreign", "{}").cause = 1;
-  MessageRecord& reply = call("n0", "read", R"({"key":9})");
-  reply.reply_source = ReplySource::stale_state;
-  now += 1s;
-  CHECK_THAT(timed_out(), says("was lost") && says("list_committed_offsets") && !says("foreign"));
-  run.messages[2].msg_id = reply.in_reply_to = "2";
-  CHECK_THAT(timed_out(), says("Failed.\n"));
+  CHECK_THAT(timed_out(), says("Failed.\n") && says("LOST") && says("list_committed_offsets") &&
+                              !says("foreign"));
 }
 
 TEST_CASE_METHOD(Story, "a finding about Kafka's messages shows their sends, and the commit") {
@@ -177,7 +170,7 @@ TEST_CASE_METHOD(Story, "after a lost acknowledgement, the trace shows the resen
   CHECK_THAT(checked_as("g-counter"), says("n0 -> n1 resent"));
 }
 
-TEST_CASE_METHOD(Story, "a hang is shown from its first failure, without unrelated faults") {
+TEST_CASE_METHOD(Story, "the trace of a hang has its first failure, but no unrelated faults") {
   Op& first = op("n0", "add", "1");
   send("n0", "n1", "forward", "{}").cause = 0;
   first.completed_at = now;
@@ -186,7 +179,7 @@ TEST_CASE_METHOD(Story, "a hang is shown from its first failure, without unrelat
   run.faults = {{FaultKind::partition, "partition n2 | n0 n1", 0s}};
   run.options.workload = "g-counter";
   run.verdict.errors = {make_finding(FindingKind::no_success, "Failed", {&last})};
-  CHECK_THAT(explain(run), says("n0 -> n1 forward") && !says("partition"));
+  CHECK_THAT(explain(run), says("n0 -> n1 forward") && !says(" s  partition"));
 }
 
 TEST_CASE_METHOD(Story, "an earlier finding does not hide an anomaly of the transactions") {
@@ -198,13 +191,13 @@ TEST_CASE_METHOD(Story, "an earlier finding does not hide an anomaly of the tran
   CHECK_THAT(explain(run), says("G1a"));
 }
 
-TEST_CASE_METHOD(Story, "a pause explains a timeout only if it lasted long enough") {
+TEST_CASE_METHOD(Story, "a timeout lists all the faults that overlapped it") {
   op("n0", "poll", "{}");
   now += 5s;
-  run.faults = {{FaultKind::pause, "pause n0", 0s, 2s, {}, {"n0"}}};
-  CHECK_THAT(timed_out(), !says("was paused"));
-  run.faults[0].ended_at = 5s;
-  CHECK_THAT(timed_out(), says("was paused"));
+  run.faults = {{FaultKind::pause, "pause n0", 0s, 5s, {}, {"n0"}},
+                {FaultKind::partition, "partition n0 | n1", 2s, 3s},
+                {FaultKind::kill, "kill n0", 7s}};
+  CHECK_THAT(timed_out(), says("Failed.\n    Faults during #0: pause n0; partition n0 | n1.\n"));
 }
 
 TEST_CASE_METHOD(Story, "a runaway shows its last messages") {
