@@ -99,12 +99,6 @@ inline const MessageRecord& start_of_exchange(const MessageRecord& sent, const R
   return sent;
 }
 
-/// Returns the operations that were in progress on a node when it sent the message.
-inline Ops ops_during(const MessageRecord& sent, const Run& run) {
-  return where(run.history,
-               [&](const Op& op) { return op.node == sent.src && op.spans(sent.sent_at); });
-}
-
 /// Returns a request's field "key", or null.
 inline Json key_of(const MessageRecord& request) {
   return from_text(request.fields).value("key", Json());

@@ -6,7 +6,7 @@
 //   follow_item     Where did a value go, between the operation that sent it and a read?
 //   follow_number   What did the services tell the node about a sum, an offset or an id?
 //   follow_sum      What did the counter's nodes last tell each other, and which messages failed?
-//   follow_failure  What did a request cause before it failed?
+//   follow_failure  What did the node send next, after it had received a request that failed?
 
 #include "tests/eddy/data_flow.hpp"
 #include "tests/eddy/trace.hpp"
@@ -17,49 +17,51 @@ namespace {
 constexpr std::size_t max_ops = 7;
 constexpr std::size_t max_messages = 20;
 constexpr std::size_t max_faults = 3;
+constexpr std::size_t max_messages_per_op = 4;
 
 class Investigation {
  public:
   Investigation(const Finding& finding, const Run& run)
       : finding_(finding), run_(run), details_(finding.details) {
-    if (finding.kind == FindingKind::runaway)
-      show(last_n(10, messages_where([](auto&) { return true; })));
-    if (finding.ops.empty()) return;
-    if (run.spoofed_message)
-      details_.push_back(*run.spoofed_message + ". The trace omits or mislabels such messages.");
-    for (const std::size_t id : finding.ops) show(run.history[id]);
-    const Op& op = run.history[finding.ops.back()];
-    if (is_about_failure()) {
-      follow_failure(op);
-      return;
-    }
-    calls_ = calls_by_key(run);
-    for (const auto& [item, id] : finding.leads) follow_item(item, run.history[id]);
-    if (finding.leads.empty()) follow_number(op);
-    show_kills_before(op);
-    for (const Op* shown : ops_)
-      show(messages_where([&](const MessageRecord& sent) {
-        return sent.cause == shown->id && !sent.is_reply() && mentions(sent, finding.key);
-      }));
+    trace_.key = trace_.focus = finding.key;
+    if (finding.key.is_null() && !finding.leads.empty()) trace_.focus = finding.leads[0].item.value;
   }
 
-  Evidence conclude() {
-    Trace trace = {ops_, messages_, faults_};
-    if (!trace.lines().empty() && messages_.size() < run_.messages.size()) {
+  Evidence collect() {
+    if (finding_.kind == FindingKind::runaway)
+      show(last_n(10, messages_where([](auto&) { return true; })));
+    if (!finding_.ops.empty()) follow_ops();
+    if (!trace_.lines().empty() && trace_.messages.size() < run_.messages.size()) {
       const auto lost = std::ranges::count_if(run_.messages, &MessageRecord::is_lost);
-      trace.footnote =
-          text("(An excerpt. trace.txt has ", count_of(run_.messages.size(), "message"),
-               " between servers", lost > 0 ? text(", ", lost, " of them lost") : "", ".)");
+      trace_.footnotes.push_back(text("(An excerpt. trace.txt has ",
+                                      count_of(run_.messages.size(), "message"), " between servers",
+                                      lost > 0 ? text(", ", lost, " of them lost") : "", ".)"));
     }
-    trace.key = trace.focus = finding_.key;
-    if (trace.key.is_null() && !finding_.leads.empty()) trace.focus = finding_.leads[0].item.value;
-    trace.add_faults(run_);
-    trace.faults = first_n(max_faults, trace.faults);
-    std::ranges::sort(trace.messages);
-    return {details_, trace};
+    trace_.add_faults(run_);
+    trace_.faults = first_n(max_faults, trace_.faults);
+    std::ranges::sort(trace_.messages);
+    return {details_, trace_};
   }
 
  private:
+  void follow_ops() {
+    if (run_.spoofed_message)
+      details_.push_back(*run_.spoofed_message + ". The trace omits or mislabels such messages.");
+    for (const std::size_t id : finding_.ops) show(run_.history[id]);
+    const Op& op = run_.history[finding_.ops.back()];
+    if (op.has_failed()) return follow_failure(op);
+    calls_ = calls_by_key(run_);
+    for (const auto& [item, id] : finding_.leads) follow_item(item, run_.history[id]);
+    if (finding_.leads.empty()) follow_number(op);
+    show_kills_before(op);
+    for (const Op* shown : trace_.ops) {
+      const auto is_relevant = [&](const MessageRecord& sent) {
+        return sent.was_sent_during(*shown) && !sent.is_reply() && mentions(sent, trace_.focus);
+      };
+      show(first_n(max_messages_per_op, messages_where(is_relevant)));
+    }
+  }
+
   bool is_about_failure() const {
     return !finding_.ops.empty() && run_.history[finding_.ops.back()].has_failed();
   }
@@ -72,18 +74,19 @@ class Investigation {
   // The trace has limited room, so a rule shows its most important facts first.
 
   void show(const Op& op) {
-    if (ops_.size() < max_ops && !contains(ops_, &op)) ops_.push_back(&op);
+    if (trace_.ops.size() < max_ops && !contains(trace_.ops, &op)) trace_.ops.push_back(&op);
   }
 
   /// Half of an exchange would mislead: a reply does not name its key, and an error without its
-  /// retry looks as if the node had ignored the error. So this also shows the rest of the exchange.
+  /// retry looks as if the node had ignored it. So this also shows the other half, and after an
+  /// error the node's next request for the same key.
   void show(const MessageRecord& sent) {
-    if (messages_.size() >= max_messages || contains(messages_, &sent)) return;
-    messages_.push_back(&sent);
+    if (trace_.messages.size() >= max_messages || contains(trace_.messages, &sent)) return;
+    trace_.messages.push_back(&sent);
     const MessageRecord& request = start_of_exchange(sent, run_);
     show(request);
     if (sent.is_request()) show_next(sent, [&](const auto& next) { return next.answers(sent); });
-    // For a failed operation we show all that it caused, so any other request is not its retry.
+    // A failed operation's trace promises the node's next messages, so it must not skip ahead.
     if (sent.type != "error" || is_about_failure()) return;
     show_next(sent, [&](const MessageRecord& next) {
       return next.has_link_of(request) && next.is_request() && key_of(next) == key_of(request);
@@ -125,8 +128,9 @@ class Investigation {
 
   /// A kill erases a node's memory, so it matters even if it affected no message.
   void show_kills_before(const Op& op) {
-    const Time begin = ops_.size() == 1 ? 0s : std::ranges::min(ops_, {}, &Op::id)->invoked_at;
-    faults_ = where(run_.faults, [&](const Fault& fault) {
+    const Time begin =
+        trace_.ops.size() == 1 ? 0s : std::ranges::min(trace_.ops, {}, &Op::id)->invoked_at;
+    trace_.faults = where(run_.faults, [&](const Fault& fault) {
       return !fault.victims.empty() && fault.kind != FaultKind::pause && fault.began_at >= begin &&
              fault.began_at <= op.completed_at;
     });
@@ -266,7 +270,9 @@ class Investigation {
     }
     for (const auto& [status_and_type, sent] : last_faulty) {
       show(*sent);
-      show(last_n(2, ops_during(start_of_exchange(*sent, run_), run_)));
+      const MessageRecord& request = start_of_exchange(*sent, run_);
+      show(last_n(2,
+                  where(run_.history, [&](const Op& op) { return request.was_sent_during(op); })));
     }
     for (const auto& [peer, sent] : last_by_peer) show(*sent);
     for (const auto& [status_and_type, sent] : last_faulty)
@@ -307,32 +313,36 @@ class Investigation {
                                 *last_success, " succeeded."));
         show(run_.history[*last_success]);
       }
-      show(*failures[0]);
-      show(caused_by(*failures[0]));
+      if (failures[0] != &op) show_with_next_messages(*failures[0]);
     }
-    show(caused_by(op));
+    show_with_next_messages(op);
   }
 
-  Messages caused_by(const Op& op) const {
-    return messages_where([&](const MessageRecord& sent) {
-      return sent.cause == op.id && op.spans(sent.sent_at) &&
-             (!op.commit || sent.sent_at >= op.commit->sent_at);
+  void show_with_next_messages(const Op& op) {
+    show(op);
+    const Messages all = messages_where([&](const MessageRecord& sent) {
+      return sent.was_sent_during(op) && (!op.commit || sent.sent_at >= op.commit->sent_at);
     });
+    if (all.empty()) return;
+    const Messages next = first_n(max_messages_per_op, all);
+    show(next);
+    trace_.footnotes.push_back(text("(After ", op.name(), " come ", op.node,
+                                    "'s next messages, whatever their cause: ", next.size(),
+                                    " of the ", all.size(), " that it sent before ", op.name(),
+                                    " ended.)"));
   }
 
   const Finding& finding_;
   const Run& run_;
   std::map<std::string, std::vector<Call>> calls_;
-  Ops ops_;
-  Messages messages_;
-  std::vector<const Fault*> faults_;
+  Trace trace_;
   Strings details_;
 };
 
 }  // namespace
 
 Evidence evidence_for(const Finding& finding, const Run& run) {
-  return Investigation(finding, run).conclude();
+  return Investigation(finding, run).collect();
 }
 
 }  // namespace eddy

@@ -22,6 +22,7 @@ struct Story {
                                        .id = run.history.size(),
                                        .node = node,
                                        .invoked_at = now += 1s,
+                                       .arrived_at = now,
                                        .completed_at = now + 1ms,
                                        .outcome = Outcome::ok,
                                        .result = from_text(result)});
@@ -122,14 +123,16 @@ TEST_CASE_METHOD(Story, "a stale reply is labelled, but is not part of the findi
                                           !says("lowered"));
 }
 
-TEST_CASE_METHOD(Story, "a timeout shows what it caused, including a loss") {
+TEST_CASE_METHOD(Story, "a timeout shows the node's next few messages, and says so") {
+  send("n0", "n1", "earlier", "{}");
   op("n0", "assign", R"(["9"])");
-  MessageRecord& request = send("n0", "seq-kv", "read", R"({"key":9})", /*is_lost=*/true);
-  request.msg_id = "1";
-  request.cause = 0;
-  send("n0", "n1", "foreign", "{}").cause = 1;
-  CHECK_THAT(timed_out(), says("Failed.\n") && says("LOST") && says("list_committed_offsets") &&
-                              !says("foreign"));
+  send("n1", "n2", "foreign", "{}");
+  for (const char* type : {"first", "second", "third", "fourth", "fifth"})
+    send("n0", "n1", type, "{}", /*is_lost=*/true);
+  CHECK_THAT(timed_out(), says("Failed.\n") && says("list_committed_offsets") &&
+                              says("fourth, LOST") &&
+                              says("n0's next messages, whatever their cause: 4 of the 5"));
+  CHECK_THAT(timed_out(), !says("earlier") && !says("foreign") && !says("fifth"));
 }
 
 TEST_CASE_METHOD(Story, "a finding about Kafka's messages shows their sends, and the commit") {
@@ -142,12 +145,12 @@ TEST_CASE_METHOD(Story, "a finding about Kafka's messages shows their sends, and
                                       says(R"(commit_offsets {"9":0})"));
 }
 
-TEST_CASE_METHOD(Story, "an error is shown with its retry, but a timeout only with its effects") {
+TEST_CASE_METHOD(Story, "an error is shown with its retry, unless the request had timed out") {
   op("n0", "send", R"(["9", 1])", "0");
   MessageRecord& error = call("n0", "cas", R"({"key":9,"to":"first"})");
   error.type = "error";
   error.in_reply_to = run.messages[0].msg_id = "1";
-  run.messages[0].cause = 0;
+  run.history[0].completed_at = now;
   send("n0", "seq-kv", "read", R"({"key":8})", /*is_lost=*/true);
   call("n0", "cas", R"({"key":9,"to":"second"})");
   run.messages[3].msg_id = "2";
@@ -155,15 +158,14 @@ TEST_CASE_METHOD(Story, "an error is shown with its retry, but a timeout only wi
   CHECK_THAT(checked_as("kafka"),
              says("second") && !says(R"("key":8)") &&
                  says("trace.txt has 5 messages between servers, 1 of them lost"));
+  now = error.arrived_at;
   CHECK_THAT(timed_out(), says("first") && !says("second"));
 }
 
 TEST_CASE_METHOD(Story, "after a lost acknowledgement, the trace shows the resent request") {
   op("n0", "add", "2");
   send("n0", "n1", "inc", R"({"by":2})").msg_id = "1";
-  MessageRecord& ack = send("n1", "n0", "inc_ok", "{}", /*is_lost=*/true);
-  ack.in_reply_to = "1";
-  ack.cause = 0;
+  send("n1", "n0", "inc_ok", "{}", /*is_lost=*/true).in_reply_to = "1";
   send("n0", "n1", "resent", R"({"by":2})");
   send("n0", "n1", "later", R"({"by":0})");
   op("n1", "read", "null", "4").is_final = true;
@@ -172,7 +174,7 @@ TEST_CASE_METHOD(Story, "after a lost acknowledgement, the trace shows the resen
 
 TEST_CASE_METHOD(Story, "the trace of a hang has its first failure, but no unrelated faults") {
   Op& first = op("n0", "add", "1");
-  send("n0", "n1", "forward", "{}").cause = 0;
+  send("n0", "n1", "forward", "{}");
   first.completed_at = now;
   Op& last = op("n0", "read", "null");
   first.outcome = last.outcome = Outcome::info;
