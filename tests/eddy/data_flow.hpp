@@ -45,7 +45,7 @@ inline bool mentions(const MessageRecord& sent, const Item& item) {
 /// The first messages that mention an item, on its way from an operation to the other servers.
 struct Spread {
   Spread(const Op& origin, const Item& item, const Run& run) {
-    known_since[origin.node] = origin.invoked_at;
+    known_since[origin.node] = origin.arrived_at;
     for (const MessageRecord& sent : run.messages) {
       if (sent.arrived_at == never || !knows(sent.src, sent.sent_at) ||
           knows(sent.dest, sent.arrived_at) || !mentions(sent, item))

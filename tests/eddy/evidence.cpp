@@ -216,8 +216,7 @@ class Investigation {
     if (path.empty() || path.back()->arrived_at < read.invoked_at) return;
     Time in_network{0};
     for (const MessageRecord* sent : path) in_network += sent->arrived_at - sent->sent_at;
-    const Time handled_at = std::min(origin.completed_at, path[0]->sent_at);
-    const Time in_nodes = path.back()->arrived_at - handled_at - in_network;
+    const Time in_nodes = path.back()->arrived_at - origin.arrived_at - in_network;
     details_.push_back(text("The first messages with that number took ",
                             count_of(path.size(), "hop"), " to get there, with ", in_network / 1ms,
                             " ms in the network and ", in_nodes / 1ms, " ms waiting in nodes."));

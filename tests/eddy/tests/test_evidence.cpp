@@ -202,6 +202,16 @@ TEST_CASE_METHOD(Story, "a timeout lists all the faults that overlapped it") {
   CHECK_THAT(timed_out(), says("Failed.\n    Faults during #0: pause n0; partition n0 | n1.\n"));
 }
 
+TEST_CASE_METHOD(Story, "the slowest value's waiting time includes the wait at its origin") {
+  Op& broadcast = op("n0", "broadcast", "7");
+  send("n0", "n1", "gossip", R"({"v":7})").arrived_at = 4s;
+  broadcast.completed_at = now;
+  const Op& read = op("n1", "read", "null", "[]");
+  run.options.workload = "broadcast";
+  run.verdict.add_error(FindingKind::over_limit, "Slow", {&read}, {{{nullptr, 7}, read.id}});
+  CHECK_THAT(explain(run), says("2000 ms in the network and 1000 ms waiting in nodes"));
+}
+
 TEST_CASE_METHOD(Story, "a runaway shows its last messages") {
   send("n0", "n1", "gossip", "{}");
   run.options.workload = "echo";
