@@ -94,8 +94,8 @@ inline std::optional<std::string> describe_absence(const Json& value, const Op& 
 /// Returns the request that a message answers, or else the message itself.
 inline const MessageRecord& start_of_exchange(const MessageRecord& sent, const Run& run) {
   if (sent.request) return run.messages[*sent.request];
-  for (const MessageRecord* other = &sent; sent.is_reply() && other > run.messages.data();)
-    if (sent.answers(*--other)) return *other;
+  for (std::size_t i = sent.index; sent.is_reply() && i > 0; --i)
+    if (sent.answers(run.messages[i - 1])) return run.messages[i - 1];
   return sent;
 }
 
@@ -133,8 +133,6 @@ struct Source {
   std::string name;
   Calls replies;  ///< those that the node had received, of which there is at least one
   Calls writes;   ///< by any node
-
-  const MessageRecord& last_reply() const { return *replies.back()->reply; }
 };
 
 /// Returns the keys that the node asked for during the operation, or else before it, latest first.
@@ -161,7 +159,7 @@ inline std::vector<Source> sources_of(const Op& op, const Json& key,
   }
   std::vector<Source>& sources = during.empty() ? before : during;
   std::ranges::sort(sources, std::greater(),
-                    [](const Source& source) { return &source.last_reply(); });
+                    [](const Source& source) { return source.replies.back()->reply->index; });
   return first_n(5, sources);
 }
 

@@ -39,7 +39,7 @@ class Investigation {
     }
     trace_.add_faults(run_);
     trace_.faults = first_n(max_faults, trace_.faults);
-    std::ranges::sort(trace_.messages);
+    std::ranges::sort(trace_.messages, {}, &MessageRecord::index);
     return {details_, trace_};
   }
 
@@ -95,8 +95,8 @@ class Investigation {
 
   void show_next(const MessageRecord& after,
                  const std::function<bool(const MessageRecord&)>& fits) {
-    const MessageRecord* const end = run_.messages.data() + run_.messages.size();
-    if (const auto* next = std::find_if(&after + 1, end, fits); next != end) show(*next);
+    for (std::size_t i = after.index + 1; i < run_.messages.size(); ++i)
+      if (fits(run_.messages[i])) return show(run_.messages[i]);
   }
 
   void show(const Call& call) { show(*call.reply); }
@@ -118,7 +118,7 @@ class Investigation {
     show(lost);
     const MessageRecord& earlier = start_of_exchange(lost, run_);
     Messages next = messages_where([&](const MessageRecord& sent) {
-      return &sent >= &earlier && sent.has_link_of(earlier) &&
+      return sent.index >= earlier.index && sent.has_link_of(earlier) &&
              sent.is_reply() == earlier.is_reply();
     });
     show(first_n(4, next));
@@ -201,7 +201,7 @@ class Investigation {
     show(first_n(3, copies));
     if (copies.empty() && !relevant.empty())  // the link just before and after the item was known
       show(last_n(2, messages_where([&](const MessageRecord& sent) {
-                    return &sent <= relevant[0] && sent.has_link_of(*relevant[0]) &&
+                    return sent.index <= relevant[0]->index && sent.has_link_of(*relevant[0]) &&
                            !sent.is_reply();
                   })));
     if (spread.knows(reader.node)) return;

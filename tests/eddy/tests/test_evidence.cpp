@@ -31,9 +31,9 @@ struct Story {
   MessageRecord& send(const char* src, const char* dest, const char* type, const char* fields,
                       bool is_lost = false) {
     now += 1s;
-    return run.messages.emplace_back(
-        MessageRecord{src, dest, type, fields, now, is_lost ? never : now + 1ms,
-                      is_lost ? DeliveryStatus::dropped : DeliveryStatus::delivered});
+    return run.messages.emplace_back(MessageRecord{
+        run.messages.size(), src, dest, type, fields, now, is_lost ? never : now + 1ms,
+        is_lost ? DeliveryStatus::dropped : DeliveryStatus::delivered});
   }
 
   /// Returns the reply of seq-kv.
