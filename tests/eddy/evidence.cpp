@@ -131,8 +131,7 @@ class Investigation {
     const Time begin =
         trace_.ops.size() == 1 ? 0s : std::ranges::min(trace_.ops, {}, &Op::id)->invoked_at;
     trace_.faults = where(run_.faults, [&](const Fault& fault) {
-      return !fault.victims.empty() && fault.kind != FaultKind::pause && fault.began_at >= begin &&
-             fault.began_at <= op.completed_at;
+      return fault.is_crash() && fault.began_at >= begin && fault.began_at <= op.completed_at;
     });
   }
 
