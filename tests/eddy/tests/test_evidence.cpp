@@ -1,5 +1,6 @@
 // Tests which facts eddy shows, on small runs that are written by hand.
 
+#include "tests/eddy/checks.hpp"
 #include "tests/eddy/report.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 #include "tests/testing/catch.hpp"
@@ -210,6 +211,17 @@ TEST_CASE_METHOD(Story, "the slowest value's waiting time includes the wait at i
   run.options.workload = "broadcast";
   run.verdict.add_error(FindingKind::over_limit, "Slow", {&read}, {{{nullptr, 7}, read.id}});
   CHECK_THAT(explain(run), says("2000 ms in the network and 1000 ms waiting in nodes"));
+}
+
+TEST_CASE_METHOD(Story, "a client's restart counts neither as a success nor as a failure") {
+  op("n0", "send", R"(["9", 1])", "0");
+  op("n0", "send", R"(["9", 2])").outcome = Outcome::fail;
+  op("n0", "crash", "null").outcome = Outcome::info;
+  run.ops_ended_at = now;
+  parse_options({"-w", "kafka", "--availability", "0.6"}, run.options);
+  run.verdict = verdict_of(run);
+  CHECK(run.verdict.metrics.at("ok-fraction") == 0.5);
+  CHECK_THAT(explain(run), says("1 of 2 operations did not succeed"));
 }
 
 TEST_CASE_METHOD(Story, "a runaway shows its last messages") {
