@@ -2,6 +2,7 @@
 
 #include "tests/eddy/checks.hpp"
 #include "tests/eddy/report.hpp"
+#include "tests/eddy/workloads/catalogue.hpp"
 #include "tests/eddy/workloads/workload.hpp"
 #include "tests/testing/catch.hpp"
 
