@@ -107,8 +107,8 @@ inline std::map<std::string, std::vector<Call>> calls_by_key(const Run& run) {
 /// A key in a service, as of the moment when a node computed an operation's result.
 struct Source {
   std::string name;
-  Calls replies;  ///< those that the node had received, of which there is at least one
-  Calls writes;   ///< by any node
+  Calls replies = {};  ///< those that the node had received, of which there is at least one
+  Calls writes = {};   ///< by any node
 };
 
 /// Returns the keys that the node asked for during the operation, or else before it, latest first.
@@ -121,15 +121,12 @@ inline std::vector<Source> sources_of(const Op& op, const Json& key,
   for (const auto& [name, list] : calls) {
     const std::vector<std::string_view> numbers = numbers_in(name);
     if (!key.is_null() && !numbers.empty() && !contains(numbers, unquoted(key))) continue;
-    const Source source = {name,
-                           where(list,
-                                 [&](const Call& call) {
-                                   return call.reply->dest == op.node &&
-                                          call.reply->arrived_at <= end;
-                                 }),
-                           where(list, [&](const Call& call) {
-                             return !call.written.is_null() && call.reply->sent_at <= end;
-                           })};
+    Source source = {name};
+    for (const Call& call : list) {
+      if (call.reply->dest == op.node && call.reply->arrived_at <= end)
+        source.replies.push_back(&call);
+      if (!call.written.is_null() && call.reply->sent_at <= end) source.writes.push_back(&call);
+    }
     if (!source.replies.empty())
       (op.spans(source.replies.back()->request->sent_at) ? during : before).push_back(source);
   }

@@ -52,8 +52,8 @@ class Investigation {
     if (op.has_failed()) return follow_failure(op);
     calls_ = calls_by_key(run_);
     for (const auto& [item, id] : finding_.leads) follow_item(item, run_.history[id]);
-    if (finding_.leads.empty()) follow_number(op);
     show_kills_before(op);
+    if (finding_.leads.empty()) follow_number(op);
     for (const Op* shown : trace_.ops) {
       const auto is_relevant = [&](const MessageRecord& sent) {
         return sent.was_sent_during(*shown) && !sent.is_reply() && mentions(sent, trace_.focus);
@@ -253,9 +253,8 @@ class Investigation {
                 })));
   }
 
-  /// We cannot search the messages for an add, because a sum hides its terms. So this shows the
-  /// last error, the last lost or duplicated message of each type, and the last message from each
-  /// peer.
+  /// A sum hides its terms, so we cannot search for an add. Instead this shows the last error, the
+  /// last lost or duplicated message of each type, and each peer's last message to the reader.
   void follow_sum(const Op& read) {
     std::map<std::pair<DeliveryStatus, std::string>, const MessageRecord*> last_faulty;
     std::map<std::string, const MessageRecord*> last_by_peer;
@@ -269,8 +268,8 @@ class Investigation {
     for (const auto& [status_and_type, sent] : last_faulty) {
       show(*sent);
       const MessageRecord& request = start_of_exchange(*sent, run_);
-      show(last_n(2,
-                  where(run_.history, [&](const Op& op) { return request.was_sent_during(op); })));
+      const auto was_pending = [&](const Op& op) { return request.was_sent_during(op); };
+      show(last_n(2, where(run_.history, was_pending)));
     }
     for (const auto& [peer, sent] : last_by_peer) show(*sent);
     for (const auto& [status_and_type, sent] : last_faulty)
@@ -279,11 +278,10 @@ class Investigation {
 
   // Failed requests.
 
-  /// A failure may only be the consequence of an earlier failure, such as a deadlock. So if types
-  /// of request have stopped succeeding on the node, or never did, this also shows their first
-  /// failure.
+  /// A failure may only be the consequence of an earlier one, as in a deadlock. So if a type of
+  /// request no longer succeeds on the node, or never did, this also shows the first such failure.
   void follow_failure(const Op& op) {
-    std::map<std::string, std::size_t> last_successes;  // by type of request
+    std::map<std::string, std::optional<std::size_t>> last_successes;  // by type of request
     for (const Op& other : run_.history)
       if (other.node == op.node)
         for (const std::string& type : other.successes()) last_successes[type] = other.id;
@@ -296,16 +294,13 @@ class Investigation {
           text("Faults during ", op.name(), ": ", abbreviate(join(faults, "; "), 200), '.'));
 
     const Ops failures = where(run_.history, [&](const Op& other) {
-      const auto success = last_successes.find(other.last_request());
       return other.node == op.node && other.has_failed() &&
-             (success == last_successes.end() || success->second < other.id);
+             last_successes[other.last_request()] < other.id;
     });
     if (failures.size() > 1 && contains(failures, &op)) {
       std::optional<std::size_t> last_success;
       for (const Op* failure : failures)
-        if (last_successes.contains(failure->last_request()))
-          last_success =
-              std::max(last_success.value_or(0), last_successes[failure->last_request()]);
+        last_success = std::max(last_success, last_successes[failure->last_request()]);
       if (last_success) {
         details_.push_back(text("On ", op.node, ", no ", requests_of(failures), " after #",
                                 *last_success, " succeeded."));
@@ -321,13 +316,12 @@ class Investigation {
     const Messages all = messages_where([&](const MessageRecord& sent) {
       return sent.was_sent_during(op) && (!op.commit || sent.sent_at >= op.commit->sent_at);
     });
-    if (all.empty()) return;
     const Messages next = first_n(max_messages_per_op, all);
     show(next);
-    trace_.footnotes.push_back(text("(After ", op.name(), " come ", op.node,
+    if (next.empty()) return;
+    trace_.footnotes.push_back(text("(", op.name(), " is followed by ", op.node,
                                     "'s next messages, whatever their cause: ", next.size(),
-                                    " of the ", all.size(), " that it sent before ", op.name(),
-                                    " ended.)"));
+                                    " of the ", all.size(), " sent while it was pending.)"));
   }
 
   const Finding& finding_;
