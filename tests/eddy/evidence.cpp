@@ -27,7 +27,7 @@ class Investigation {
     if (finding.key.is_null() && !finding.leads.empty()) trace_.focus = finding.leads[0].item.value;
   }
 
-  Evidence collect() {
+  Section collect() {
     if (finding_.kind == FindingKind::runaway)
       show(last_n(10, messages_where([](auto&) { return true; })));
     if (!finding_.ops.empty()) follow_ops();
@@ -40,7 +40,8 @@ class Investigation {
     trace_.add_faults(run_);
     trace_.faults = first_n(max_faults, trace_.faults);
     std::ranges::sort(trace_.messages, {}, &MessageRecord::index);
-    return {details_, trace_};
+    const std::string cases = finding_.count > 1 ? text(" (1 of ", finding_.count, " cases)") : "";
+    return {name_of(finding_.kind) + cases, finding_.problem, details_, trace_};
   }
 
  private:
@@ -62,10 +63,6 @@ class Investigation {
     }
   }
 
-  bool is_about_failure() const {
-    return !finding_.ops.empty() && run_.history[finding_.ops.back()].has_failed();
-  }
-
   template <class Predicate>
   Messages messages_where(Predicate predicate) const {
     return where(run_.messages, predicate);
@@ -77,17 +74,15 @@ class Investigation {
     if (trace_.ops.size() < max_ops && !contains(trace_.ops, &op)) trace_.ops.push_back(&op);
   }
 
-  /// Half of an exchange would mislead: a reply does not name its key, and an error without its
-  /// retry looks as if the node had ignored it. So this also shows the other half, and after an
-  /// error the node's next request for the same key.
+  /// Half of an exchange would mislead, because a reply does not name its key.
   void show(const MessageRecord& sent) {
     if (trace_.messages.size() >= max_messages || contains(trace_.messages, &sent)) return;
     trace_.messages.push_back(&sent);
     const MessageRecord& request = start_of_exchange(sent, run_);
     show(request);
     if (sent.is_request()) show_next(sent, [&](const auto& next) { return next.answers(sent); });
-    // A failed operation's trace promises the node's next messages, so it must not skip ahead.
-    if (sent.type != "error" || is_about_failure()) return;
+    if (sent.type != "error" || !shows_retries_) return;
+    // Without the next request for the key, it would look as if the node had ignored the error.
     show_next(sent, [&](const MessageRecord& next) {
       return next.has_link_of(request) && next.is_request() && key_of(next) == key_of(request);
     });
@@ -281,6 +276,7 @@ class Investigation {
   /// A failure may only be the consequence of an earlier one, as in a deadlock. So if a type of
   /// request no longer succeeds on the node, or never did, this also shows the first such failure.
   void follow_failure(const Op& op) {
+    shows_retries_ = false;  // because a retry may not be among the next messages
     std::map<std::string, std::optional<std::size_t>> last_successes;  // by type of request
     for (const Op& other : run_.history)
       if (other.node == op.node)
@@ -329,11 +325,12 @@ class Investigation {
   std::map<std::string, std::vector<Call>> calls_;
   Trace trace_;
   Strings details_;
+  bool shows_retries_ = true;
 };
 
 }  // namespace
 
-Evidence evidence_for(const Finding& finding, const Run& run) {
+Section section_for(const Finding& finding, const Run& run) {
   return Investigation(finding, run).collect();
 }
 
