@@ -4,7 +4,23 @@
 // format, so we can only search the text. A match may be an unrelated number, such as a counter,
 // and therefore never proves that the data has arrived.
 
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tests/eddy/history.hpp"
+#include "tests/eddy/lists.hpp"
 #include "tests/eddy/run.hpp"
+#include "tests/eddy/text.hpp"
+#include "tests/eddy/time.hpp"
+#include "tests/eddy/verdict.hpp"
+#include "tests/eddy/wire.hpp"
 #include "tests/eddy/workloads/items.hpp"
 
 namespace eddy {

@@ -1,3 +1,20 @@
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <sstream>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "tests/eddy/history.hpp"
+#include "tests/eddy/lists.hpp"
+#include "tests/eddy/run.hpp"
+#include "tests/eddy/text.hpp"
+#include "tests/eddy/time.hpp"
 #include "tests/eddy/trace.hpp"
 
 namespace eddy {

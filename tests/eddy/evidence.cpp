@@ -8,8 +8,26 @@
 //   follow_sum      What did the counter's nodes last tell each other, and which messages failed?
 //   follow_failure  What did the node send next, after it had received a request that failed?
 
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
 #include "tests/eddy/data_flow.hpp"
+#include "tests/eddy/history.hpp"
+#include "tests/eddy/lists.hpp"
+#include "tests/eddy/run.hpp"
+#include "tests/eddy/text.hpp"
+#include "tests/eddy/time.hpp"
 #include "tests/eddy/trace.hpp"
+#include "tests/eddy/verdict.hpp"
+#include "tests/eddy/wire.hpp"
+#include "tests/eddy/workloads/items.hpp"
 
 namespace eddy {
 namespace {

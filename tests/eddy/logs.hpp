@@ -5,8 +5,18 @@
 // Each mention comes with the indented lines around it, because that is how a stack trace looks.
 // A line "..." stands wherever an excerpt leaves out any text.
 
+#include <algorithm>
 #include <cctype>
+#include <cstddef>
+#include <istream>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
 
+#include "tests/eddy/lists.hpp"
 #include "tests/eddy/text.hpp"
 
 namespace eddy {

@@ -1,7 +1,26 @@
 // Tests timing guarantees that none of eddy's metrics expresses. They are stronger than the
 // workloads require, so eddy must not demand them of other nodes.
 
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "glomers/time.hpp"
+#include "tests/eddy/history.hpp"
+#include "tests/eddy/lists.hpp"
+#include "tests/eddy/options.hpp"
+#include "tests/eddy/run.hpp"
 #include "tests/eddy/tests/fixture.hpp"
+#include "tests/eddy/text.hpp"
+#include "tests/eddy/time.hpp"
+#include "tests/eddy/verdict.hpp"
+#include "tests/eddy/wire.hpp"
 #include "tests/testing/catch.hpp"
 
 using namespace eddy;

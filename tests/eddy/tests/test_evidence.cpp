@@ -1,9 +1,18 @@
 // Tests which facts eddy shows, on small runs that are written by hand.
 
-#include "tests/eddy/checks.hpp"
+#include <numeric>
+#include <string>
+#include <vector>
+
+#include "tests/eddy/history.hpp"
+#include "tests/eddy/options.hpp"
 #include "tests/eddy/report.hpp"
+#include "tests/eddy/run.hpp"
+#include "tests/eddy/text.hpp"
+#include "tests/eddy/time.hpp"
+#include "tests/eddy/verdict.hpp"
+#include "tests/eddy/wire.hpp"
 #include "tests/eddy/workloads/catalogue.hpp"
-#include "tests/eddy/workloads/workload.hpp"
 #include "tests/testing/catch.hpp"
 
 using namespace eddy;

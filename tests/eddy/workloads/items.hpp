@@ -2,7 +2,12 @@
 
 // Finds the keys and values in the workloads' operations, so that a report can follow them.
 
+#include <string>
+#include <vector>
+
+#include "tests/eddy/history.hpp"
 #include "tests/eddy/verdict.hpp"
+#include "tests/eddy/wire.hpp"
 
 namespace eddy {
 

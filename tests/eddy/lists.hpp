@@ -1,37 +1,11 @@
 #pragma once
 
-// The standard headers and the vocabulary that all of eddy uses.
-
 #include <algorithm>
-#include <cmath>
-#include <deque>
-#include <filesystem>
-#include <fstream>
-#include <functional>
-#include <iomanip>
-#include <map>
-#include <memory>
-#include <mutex>
-#include <optional>
-#include <set>
-#include <sstream>
-#include <stdexcept>
+#include <cstddef>
 #include <string>
-#include <thread>
-#include <variant>
 #include <vector>
 
-#include "glomers/random.hpp"
-#include "tests/eddy/wire.hpp"
-
 namespace eddy {
-
-using namespace std::literals;
-using glomers::never;
-using glomers::Random;
-using glomers::Time;
-using glomers::TimerId;
-using glomers::to_ms;
 
 using Strings = std::vector<std::string>;
 
@@ -64,10 +38,6 @@ inline double quantile(std::vector<double> numbers, double fraction) {
   std::ranges::sort(numbers);
   const auto index = static_cast<std::size_t>(fraction * static_cast<double>(numbers.size()));
   return numbers[std::min(index, numbers.size() - 1)];
-}
-
-inline double to_seconds(Time time) {
-  return to_ms(time) / 1000;
 }
 
 }  // namespace eddy
