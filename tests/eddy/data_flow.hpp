@@ -91,11 +91,6 @@ inline const MessageRecord& start_of_exchange(const MessageRecord& sent, const R
   return sent;
 }
 
-/// Returns a request's field "key", or null.
-inline Json key_of(const MessageRecord& request) {
-  return from_text(request.fields).value("key", Json());
-}
-
 /// A request to a service, and its reply.
 struct Call {
   const MessageRecord* request;
@@ -144,7 +139,8 @@ inline std::vector<Source> sources_of(const Op& op, const Json& key,
       if (!call.written.is_null() && call.reply->sent_at <= end) source.writes.push_back(&call);
     }
     if (!source.replies.empty())
-      (op.spans(source.replies.back()->request->sent_at) ? during : before).push_back(source);
+      (source.replies.back()->request->sent_at >= op.invoked_at ? during : before)
+          .push_back(source);
   }
   std::vector<Source>& sources = during.empty() ? before : during;
   std::ranges::sort(sources, std::greater(),

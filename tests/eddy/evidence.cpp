@@ -102,7 +102,7 @@ class Investigation {
     if (sent.type != "error" || !shows_retries_) return;
     // Without the next request for the key, it would look as if the node had ignored the error.
     show_next(sent, [&](const MessageRecord& next) {
-      return next.has_link_of(request) && next.is_request() && key_of(next) == key_of(request);
+      return next.has_link_of(request) && next.is_request() && next.key() == request.key();
     });
   }
 
@@ -266,14 +266,15 @@ class Investigation {
                 })));
   }
 
-  /// A sum hides its terms, so we cannot search for an add. Instead this shows the last error, the
-  /// last lost or duplicated message of each type, and each peer's last message to the reader.
+  /// A sum hides its terms, so we cannot search for an add. Instead this shows the last failed
+  /// update, the last lost or duplicated message of each type, and each peer's last message.
   void follow_sum(const Op& read) {
     std::map<std::pair<DeliveryStatus, std::string>, const MessageRecord*> last_faulty;
     std::map<std::string, const MessageRecord*> last_by_peer;
     for (const MessageRecord& sent : run_.messages) {
       if (sent.sent_at >= read.completed_at) break;
-      if (sent.is_lost() || sent.status == DeliveryStatus::duplicated || sent.type == "error")
+      const bool has_failed = sent.type == "error" && start_of_exchange(sent, run_).type != "read";
+      if (sent.is_lost() || sent.status == DeliveryStatus::duplicated || has_failed)
         last_faulty[{sent.status, sent.type}] = &sent;
       if (sent.dest == read.node && !sent.request && sent.fields != "{}")
         last_by_peer[sent.src] = &sent;
@@ -301,11 +302,10 @@ class Investigation {
         for (const std::string& type : other.successes()) last_successes[type] = other.id;
     if (op.has_timed_out && last_successes.empty() && run_.messages.empty() && run_.faults.empty())
       details_.push_back(silence_hint);
-    Strings faults;
-    for (const Fault* fault : run_.faults_during(op)) faults.push_back(fault->description);
-    if (!faults.empty())
-      details_.push_back(
-          text("Faults during ", op.name(), ": ", abbreviate(join(faults, "; "), 200), '.'));
+    std::set<std::string> faults;
+    for (const Fault* fault : run_.faults_during(op)) faults.insert(fault->description);
+    const std::string list = abbreviate(join({faults.begin(), faults.end()}, "; "), 300);
+    if (!faults.empty()) details_.push_back(text("Faults during ", op.name(), ": ", list, '.'));
 
     const Ops failures = where(run_.history, [&](const Op& other) {
       return other.node == op.node && other.has_failed() &&
@@ -327,15 +327,13 @@ class Investigation {
 
   void show_with_next_messages(const Op& op) {
     show(op);
-    const Messages all = messages_where([&](const MessageRecord& sent) {
+    const Messages next = messages_where([&](const MessageRecord& sent) {
       return sent.was_sent_during(op) && (!op.commit || sent.sent_at >= op.commit->sent_at);
     });
-    const Messages next = first_n(max_messages_per_op, all);
-    show(next);
     if (next.empty()) return;
-    trace_.footnotes.push_back(text("(", op.name(), " is followed by ", op.node,
-                                    "'s next messages, whatever their cause: ", next.size(),
-                                    " of the ", all.size(), " sent while it was pending.)"));
+    show(first_n(max_messages_per_op, next));
+    trace_.footnotes.push_back(text("(After ", op.name(), ", the trace shows ", op.node,
+                                    "'s next few messages, which may be unrelated to it.)"));
   }
 
   const Finding& finding_;

@@ -22,7 +22,7 @@ namespace {
 /// Builds a run in which each event comes a second after the last. Values are JSON text.
 struct Story {
   Story() {
-    run.options.bin = "node";
+    run.options.workload = "echo";
     run.history.reserve(10);  // so that references stay valid
     run.messages.reserve(10);
   }
@@ -69,7 +69,6 @@ struct Story {
     first.outcome = Outcome::info;
     first.has_timed_out = true;
     first.completed_at = now;
-    run.options.workload = "kafka";
     run.verdict.errors = {make_finding(FindingKind::no_success, "Failed", {&first})};
     return explain(run);
   }
@@ -124,6 +123,7 @@ TEST_CASE_METHOD(Story, "if a node forgets a value, the trace shows the last rea
 }
 
 TEST_CASE_METHOD(Story, "a stale reply is labelled, but is not part of the finding") {
+  call("n2", "read", R"({"key":"sum"})").type = "error";
   op("n0", "add", "5");
   call("n0", "write", R"({"key":"sum","value":5})");
   call("n1", "cas", R"({"from":0,"key":"sum","to":0})").reply_source = ReplySource::stale_state;
@@ -131,7 +131,7 @@ TEST_CASE_METHOD(Story, "a stale reply is labelled, but is not part of the findi
   op("n1", "read", "null", GENERATE("0", "6")).is_final = true;
   CHECK_THAT(checked_as("g-counter"), says("the adds sum to 5.\n") &&
                                           says(R"({"value":0}, STALE)") && says("seq-kv write") &&
-                                          !says("lowered"));
+                                          !says("lowered") && !says("error"));
 }
 
 TEST_CASE_METHOD(Story, "a timeout shows the node's next few messages, and says so") {
@@ -142,7 +142,7 @@ TEST_CASE_METHOD(Story, "a timeout shows the node's next few messages, and says 
     send("n0", "n1", type, "{}", /*is_lost=*/true);
   CHECK_THAT(timed_out(), says("Failed.\n") && says("list_committed_offsets") &&
                               says("fourth, LOST") &&
-                              says("n0's next messages, whatever their cause: 4 of the 5"));
+                              says("n0's next few messages, which may be unrelated"));
   CHECK_THAT(timed_out(), !says("earlier") && !says("foreign") && !says("fifth"));
 }
 
@@ -190,7 +190,6 @@ TEST_CASE_METHOD(Story, "the trace of a hang has its first failure, but no unrel
   Op& last = op("n0", "read", "null");
   first.outcome = last.outcome = Outcome::info;
   run.faults = {{FaultKind::partition, "partition n2 | n0 n1", 0s}};
-  run.options.workload = "g-counter";
   run.verdict.errors = {make_finding(FindingKind::no_success, "Failed", {&last})};
   CHECK_THAT(explain(run), says("n0 -> n1 forward") && !says(" s  partition"));
 }
@@ -209,8 +208,9 @@ TEST_CASE_METHOD(Story, "a timeout lists all the faults that overlapped it") {
   now += 5s;
   run.faults = {{FaultKind::pause, "pause n0", 0s, 5s, {}, {"n0"}},
                 {FaultKind::partition, "partition n0 | n1", 2s, 3s},
+                {FaultKind::partition, "partition n0 | n1", 4s, 5s},
                 {FaultKind::kill, "kill n0", 7s}};
-  CHECK_THAT(timed_out(), says("Failed.\n    Faults during #0: pause n0; partition n0 | n1.\n"));
+  CHECK_THAT(timed_out(), says("Failed.\n    Faults during #0: partition n0 | n1; pause n0.\n"));
 }
 
 TEST_CASE_METHOD(Story, "the slowest value's waiting time includes the wait at its origin") {
@@ -218,7 +218,6 @@ TEST_CASE_METHOD(Story, "the slowest value's waiting time includes the wait at i
   send("n0", "n1", "gossip", R"({"v":7})").arrived_at = 4s;
   broadcast.completed_at = now;
   const Op& read = op("n1", "read", "null", "[]");
-  run.options.workload = "broadcast";
   run.verdict.add_error(FindingKind::over_limit, "Slow", {&read}, {{{nullptr, 7}, read.id}});
   CHECK_THAT(explain(run), says("2000 ms in the network and 1000 ms waiting in nodes"));
 }
@@ -234,9 +233,17 @@ TEST_CASE_METHOD(Story, "a client's restart counts neither as a success nor as a
   CHECK_THAT(explain(run), says("1 of 2 operations did not succeed"));
 }
 
+TEST_CASE_METHOD(Story, "an earlier error reply does not hide the trace of a timeout") {
+  op("n0", "echo", "1");
+  op("n0", "echo", "2").outcome = Outcome::fail;
+  now += 5s;
+  timed_out();
+  run.verdict = verdict_of(run);
+  CHECK_THAT(explain(run), says("#0 on n0: echo 1"));
+}
+
 TEST_CASE_METHOD(Story, "a runaway shows its last messages") {
   send("n0", "n1", "gossip", "{}");
-  run.options.workload = "echo";
   run.verdict.add_error(FindingKind::runaway, "Too many");
   CHECK_THAT(explain(run), says("n0 -> n1 gossip"));
 }
