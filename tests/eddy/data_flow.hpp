@@ -35,8 +35,8 @@ inline bool mentions(const MessageRecord& sent, const Item& item) {
 }
 
 /// The first messages that mention an item, on its way from an operation to the other servers.
-struct Spread {
-  Spread(const Op& origin, const Item& item, const Run& run) {
+struct DataFlow {
+  DataFlow(const Op& origin, const Item& item, const Run& run) {
     known_since[origin.node] = origin.arrived_at;
     for (const MessageRecord& sent : run.messages) {
       if (sent.arrived_at == never || !knows(sent.src, sent.sent_at) ||
@@ -116,7 +116,7 @@ inline std::map<std::string, std::vector<Call>> calls_by_key(const Run& run) {
 }
 
 /// A key in a service, as of the moment when a node computed an operation's result.
-struct Source {
+struct KeyHistory {
   std::string name;
   Calls replies = {};  ///< those that the node had received, of which there is at least one
   Calls writes = {};   ///< by any node
@@ -124,28 +124,27 @@ struct Source {
 
 /// Returns the keys that the node asked for during the operation, or else before it, latest first.
 /// If the workload's `key` is 9, this includes "log-9" and "root", but not "log-8".
-inline std::vector<Source> sources_of(const Op& op, const Json& key,
-                                      const std::map<std::string, std::vector<Call>>& calls) {
+inline std::vector<KeyHistory> keys_used_by(const Op& op, const Json& key,
+                                            const std::map<std::string, std::vector<Call>>& calls) {
   const Time end = op.commit ? op.commit->sent_at : op.completed_at;
-  std::vector<Source> during;
-  std::vector<Source> before;
+  std::vector<KeyHistory> during;
+  std::vector<KeyHistory> before;
   for (const auto& [name, list] : calls) {
     const std::vector<std::string_view> numbers = numbers_in(name);
     if (!key.is_null() && !numbers.empty() && !contains(numbers, unquoted(key))) continue;
-    Source source = {name};
+    KeyHistory used = {name};
     for (const Call& call : list) {
       if (call.reply->dest == op.node && call.reply->arrived_at <= end)
-        source.replies.push_back(&call);
-      if (!call.written.is_null() && call.reply->sent_at <= end) source.writes.push_back(&call);
+        used.replies.push_back(&call);
+      if (!call.written.is_null() && call.reply->sent_at <= end) used.writes.push_back(&call);
     }
-    if (!source.replies.empty())
-      (source.replies.back()->request->sent_at >= op.invoked_at ? during : before)
-          .push_back(source);
+    if (!used.replies.empty())
+      (used.replies.back()->request->sent_at >= op.invoked_at ? during : before).push_back(used);
   }
-  std::vector<Source>& sources = during.empty() ? before : during;
-  std::ranges::sort(sources, std::greater(),
-                    [](const Source& source) { return source.replies.back()->reply->index; });
-  return first_n(5, sources);
+  std::vector<KeyHistory>& keys = during.empty() ? before : during;
+  std::ranges::sort(keys, std::greater(),
+                    [](const KeyHistory& used) { return used.replies.back()->reply->index; });
+  return first_n(5, keys);
 }
 
 }  // namespace eddy

@@ -37,9 +37,9 @@ constexpr std::size_t max_messages = 20;
 constexpr std::size_t max_faults = 3;
 constexpr std::size_t max_messages_per_op = 4;
 
-class Investigation {
+class EvidenceCollector {
  public:
-  Investigation(const Finding& finding, const Run& run)
+  EvidenceCollector(const Finding& finding, const Run& run)
       : finding_(finding), run_(run), details_(finding.details) {
     trace_.key = trace_.focus = finding.key;
     if (finding.key.is_null() && !finding.leads.empty()) trace_.focus = finding.leads[0].item.value;
@@ -119,10 +119,10 @@ class Investigation {
     for (const Fact* fact : facts) show(*fact);
   }
 
-  void show(const std::vector<Source>& sources) {
-    const std::size_t count = sources.size() == 1 ? 3 : 1;
-    for (const Source& source : sources) show(last_n(count, source.replies));
-    for (const Source& source : sources) show(last_n(count, source.writes));
+  void show(const std::vector<KeyHistory>& keys) {
+    const std::size_t count = keys.size() == 1 ? 3 : 1;
+    for (const KeyHistory& key : keys) show(last_n(count, key.replies));
+    for (const KeyHistory& key : keys) show(last_n(count, key.writes));
   }
 
   /// Shows a lost message and the next messages on its link, because the bug may be in a retry.
@@ -164,17 +164,17 @@ class Investigation {
   // Items.
 
   void follow_item(const Item& item, const Op& reader) {
-    const std::vector<Source> sources = sources_of(reader, item.key, calls_);
+    const std::vector<KeyHistory> keys = keys_used_by(reader, item.key, calls_);
     const Ops senders =
         where(run_.history, [&](const Op& op) { return contains(items_sent(op), item); });
-    if (senders.empty()) return show(sources);
+    if (senders.empty()) return show(keys);
     const Op& origin = *senders[0];
-    Spread spread(origin, item, run_);
+    DataFlow flow(origin, item, run_);
     show(origin);
-    show(spread.paths[reader.node]);
+    show(flow.paths[reader.node]);
     if (finding_.kind == FindingKind::over_limit)
-      return describe_latency(origin, spread.paths[reader.node], reader);
-    if (&origin == &reader || contains(items_returned(reader), item)) return show(sources);
+      return describe_latency(origin, flow.paths[reader.node], reader);
+    if (&origin == &reader || contains(items_returned(reader), item)) return show(keys);
 
     // The reader misses the item.
     const Ops earlier = where(run_.history, [&](const Op& op) {
@@ -186,9 +186,9 @@ class Investigation {
                               reader.node, " that returned the value ", item.value, " was ",
                               earlier.back()->name(), '.'));
     } else if (reader.node != origin.node) {
-      show_replication(item, spread, reader);
+      show_replication(item, flow, reader);
     }
-    show(sources);
+    show(keys);
     if (item.key.is_null())
       describe_final_reads(
           [&](const Op& op) { return contains(op.result, item.value) ? "present" : "missing"; });
@@ -196,16 +196,16 @@ class Investigation {
 
   /// Shows what the servers that had the item sent to the reader's node, or if they sent it
   /// nothing, to the other servers that never got the item.
-  void show_replication(const Item& item, const Spread& spread, const Op& reader) {
+  void show_replication(const Item& item, const DataFlow& flow, const Op& reader) {
     const auto could_carry_item = [&](const MessageRecord& sent) {
-      return spread.knows(sent.src, sent.sent_at) && sent.sent_at < reader.completed_at &&
+      return flow.knows(sent.src, sent.sent_at) && sent.sent_at < reader.completed_at &&
              (!sent.is_reply() || mentions(sent, item));
     };
     Messages relevant = messages_where(
         [&](auto& sent) { return sent.dest == reader.node && could_carry_item(sent); });
     if (relevant.empty())
       relevant = messages_where(
-          [&](auto& sent) { return !spread.knows(sent.dest) && could_carry_item(sent); });
+          [&](auto& sent) { return !flow.knows(sent.dest) && could_carry_item(sent); });
     Messages copies = relevant;
     std::erase_if(copies, [&](const MessageRecord* sent) { return !mentions(*sent, item); });
 
@@ -216,8 +216,8 @@ class Investigation {
                     return sent.index <= relevant[0]->index && sent.has_link_of(*relevant[0]) &&
                            !sent.is_reply();
                   })));
-    if (spread.knows(reader.node)) return;
-    for (const auto& [server, path] : spread.paths) show(path);
+    if (flow.knows(reader.node)) return;
+    for (const auto& [server, path] : flow.paths) show(path);
     if (const auto absence = describe_absence(item.value, reader, run_))
       details_.push_back(*absence);
   }
@@ -238,29 +238,29 @@ class Investigation {
 
   void follow_number(const Op& op) {
     using enum FindingKind;
-    const std::vector<Source> sources = sources_of(op, finding_.key, calls_);
+    const std::vector<KeyHistory> keys = keys_used_by(op, finding_.key, calls_);
     if (finding_.kind == wrong_sum || finding_.kind == forgotten_commit)
-      for (const Source& source : sources) describe_decrease(source);
-    show(sources);
+      for (const KeyHistory& key : keys) describe_decrease(key);
+    show(keys);
     if (finding_.kind == wrong_sum)
       describe_final_reads([](const Op& read) { return to_text(read.result); });
     if (finding_.kind == wrong_sum || finding_.kind == impossible_read) follow_sum(op);
   }
 
   /// Sums and committed offsets only grow, so this shows the last write that lowered such a number.
-  void describe_decrease(const Source& source) {
+  void describe_decrease(const KeyHistory& key) {
     const auto is_read = [](const Call* call) { return call->request->type == "read"; };
     const auto is_lower = [](const Call* later, const Call* earlier) {
       return later->written.is_number() && earlier->written.is_number() &&
              later->written < earlier->written;
     };
-    const auto found = std::adjacent_find(source.writes.rbegin(), source.writes.rend(), is_lower);
-    if (found == source.writes.rend() || std::ranges::none_of(source.replies, is_read)) return;
+    const auto found = std::adjacent_find(key.writes.rbegin(), key.writes.rend(), is_lower);
+    if (found == key.writes.rend() || std::ranges::none_of(key.replies, is_read)) return;
     const MessageRecord& write = *found[0]->request;
-    details_.push_back(text(write.src, "'s ", write.type, " lowered ", source.name, " from ",
+    details_.push_back(text(write.src, "'s ", write.type, " lowered ", key.name, " from ",
                             found[1]->written, " to ", found[0]->written, '.'));
     show(Calls{found[1], found[0]});
-    show(last_n(1, where(calls_.at(source.name), [&](const Call& call) {
+    show(last_n(1, where(calls_.at(key.name), [&](const Call& call) {
                   return is_read(&call) && call.reply->dest == write.src &&
                          call.reply->arrived_at <= write.sent_at;
                 })));
@@ -347,7 +347,7 @@ class Investigation {
 }  // namespace
 
 Section section_for(const Finding& finding, const Run& run) {
-  return Investigation(finding, run).collect();
+  return EvidenceCollector(finding, run).collect();
 }
 
 }  // namespace eddy

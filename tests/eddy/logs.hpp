@@ -48,7 +48,7 @@ class NodeLog {
     for (std::size_t i = 0; i < lines_.size(); ++i) {
       if (!mentions_error(lines_[i].text)) continue;
       errors_.push_back(i);
-      if (!first_alarm_ && is_alarming(i)) first_alarm_ = i;
+      if (!first_severe_ && is_severe(i)) first_severe_ = i;
     }
   }
 
@@ -56,13 +56,13 @@ class NodeLog {
   std::string last_line() const { return lines_.empty() ? "" : lines_.back().text; }
 
   /// Returns the first error that a correct node is unlikely to log, or nothing.
-  Strings first_alarm() const { return first_alarm_ ? quote(around(*first_alarm_)) : Strings(); }
+  Strings severe_error() const { return first_severe_ ? quote(around(*first_severe_)) : Strings(); }
 
-  /// An alarming error counts as the first, even after harmless errors.
+  /// A severe error counts as the first, even after harmless errors.
   Strings excerpt() const {
     Indices indices;
     if (has_errors())
-      for (const std::size_t i : {first_alarm_.value_or(errors_.front()), errors_.back()})
+      for (const std::size_t i : {first_severe_.value_or(errors_.front()), errors_.back()})
         indices.merge(around(i));
     for (std::size_t i = lines_.size() - std::min(lines_.size(), end_lines); i < lines_.size(); ++i)
       indices.insert(i);
@@ -106,7 +106,7 @@ class NodeLog {
 
   /// Whether the error has a stack trace, is fatal, or was logged by our library. The library also
   /// logs the timeouts and injected errors of RPCs, but those happen to correct nodes too.
-  bool is_alarming(std::size_t i) const {
+  bool is_severe(std::size_t i) const {
     const bool is_ours = has_any(lines_[i].text, {" ms n"}) &&
                          has_any(lines_[i].text, {": error while handling ", ": error: "}) &&
                          !has_any(lines_[i].text, {": no reply from ", ": injected"});
@@ -147,7 +147,7 @@ class NodeLog {
   std::size_t line_count_ = 0;
   std::vector<Line> lines_;
   std::vector<std::size_t> errors_;
-  std::optional<std::size_t> first_alarm_;
+  std::optional<std::size_t> first_severe_;
 };
 
 }  // namespace eddy
