@@ -125,6 +125,11 @@ class EvidenceCollector {
     for (const KeyHistory& key : keys) show(last_n(count, key.writes));
   }
 
+  void show_with_pending_ops(const MessageRecord& sent) {
+    show(sent);
+    show(last_n(2, where(run_.history, [&](const Op& op) { return sent.was_sent_during(op); })));
+  }
+
   /// Shows a lost message and the next messages on its link, because the bug may be in a retry.
   /// If it is a reply, the retry is on the link of its request.
   void show_loss(const MessageRecord& lost) {
@@ -280,10 +285,8 @@ class EvidenceCollector {
         last_by_peer[sent.src] = &sent;
     }
     for (const auto& [status_and_type, sent] : last_faulty) {
+      show_with_pending_ops(start_of_exchange(*sent, run_));
       show(*sent);
-      const MessageRecord& request = start_of_exchange(*sent, run_);
-      const auto was_pending = [&](const Op& op) { return request.was_sent_during(op); };
-      show(last_n(2, where(run_.history, was_pending)));
     }
     for (const auto& [peer, sent] : last_by_peer) show(*sent);
     for (const auto& [status_and_type, sent] : last_faulty)
@@ -331,7 +334,7 @@ class EvidenceCollector {
       return sent.was_sent_during(op) && (!op.commit || sent.sent_at >= op.commit->sent_at);
     });
     if (next.empty()) return;
-    show(first_n(max_messages_per_op, next));
+    for (const auto* sent : first_n(max_messages_per_op, next)) show_with_pending_ops(*sent);
     trace_.footnotes.push_back(text("(After ", op.name(), ", the trace shows ", op.node,
                                     "'s next few messages, which may be unrelated to it.)"));
   }

@@ -146,6 +146,16 @@ TEST_CASE_METHOD(Story, "a timeout shows the node's next few messages, and says 
   CHECK_THAT(timed_out(), !says("earlier") && !says("foreign") && !says("fifth"));
 }
 
+TEST_CASE_METHOD(Story, "a timeout shows other pending requests, and the reply to each retry") {
+  op("n0", "read", "null");
+  op("n0", "add", "3").completed_at = 9s;
+  for (int i = 0; i < 2; ++i) send("n0", "seq-kv", "read", "{}").msg_id = "7";
+  send("seq-kv", "n0", "first", "{}").request = 0;
+  send("seq-kv", "n0", "second", "{}").request = 1;
+  run.messages[2].in_reply_to = run.messages[3].in_reply_to = "7";
+  CHECK_THAT(timed_out(), says("add 3") && says("first") && says("second"));
+}
+
 TEST_CASE_METHOD(Story, "a finding about Kafka's messages shows their sends, and the commit") {
   op("n0", "send", R"(["9", 1])", "0");
   op("n0", "send", R"(["9", 2])").outcome = Outcome::info;
