@@ -88,7 +88,7 @@ inline const MessageRecord& start_of_exchange(const MessageRecord& sent, const R
   if (sent.request) return run.messages[*sent.request];
   for (std::size_t i = sent.index; sent.is_reply() && i > 0; --i)
     if (sent.answers(run.messages[i - 1])) return run.messages[i - 1];
-  return sent;
+  return run.messages[sent.index];
 }
 
 /// A request to a service, and its reply.
