@@ -14,8 +14,8 @@ REASON_FIELDS = (":error :lost-count :lost :duplicated-count :duplicated :final-
 EDN_TOKEN = re.compile(r'''"(?:\\.|[^"\\])*"|(?:#[\w.]*)?[{[(]|[}\])]|[^\s,"{}[\]()]+''')
 # An exception's class and its message, which ends at the stack trace.
 JAVA_EXCEPTION = re.compile(r"^(?:\w+\.)+[A-Z][\w$]*: (.*?)\n\tat ", re.MULTILINE | re.DOTALL)
-# How much we quote: from the start of a message, from the end of a file, and of each line.
-MESSAGE_LINES, END_LINES, LINE_LENGTH = 25, 10, 240
+# How much we quote from the start of a message or the end of a file. A typical traceback must fit.
+QUOTED_LINES, LINE_LENGTH = 25, 240
 
 
 def read_metrics(store):
@@ -80,7 +80,7 @@ def end_of_log(store, reasons):
         return []
     named = re.findall(r"\bn\d+\b", " ".join(reasons))
     log = next((log for log in logs if log.stem in named), logs[0])
-    lines = log.read_text(errors="replace").splitlines()[-END_LINES:]
+    lines = log.read_text(errors="replace").splitlines()[-QUOTED_LINES:]
     return [f"the log of {log.stem} ends with:", *(f"  {line}" for line in lines)]
 
 
@@ -88,11 +88,11 @@ def failure_reasons(directory):
     """Returns the lines that say why Maelstrom has failed the test in this directory."""
     store = directory / "store/latest"
     output = (directory / "output.txt").read_text(errors="replace")
-    reasons = [line for message in exception_messages(output) for line in lines_of(message)[:MESSAGE_LINES]]
+    reasons = [line for message in exception_messages(output) for line in lines_of(message)[:QUOTED_LINES]]
     if (store / "results.edn").exists():
         results = (store / "results.edn").read_text(errors="replace").replace("#jepsen.history.Op", "")
         reasons += list(checker_reasons(results))[:4]
-    reasons = reasons or lines_of(output)[-END_LINES:]
+    reasons = reasons or lines_of(output)[-QUOTED_LINES:]
     reasons += end_of_log(store, reasons)
     return [line if len(line) <= LINE_LENGTH else line[:LINE_LENGTH] + " ..." for line in reasons]
 
