@@ -54,11 +54,18 @@ void LogStore::send_requests() {
 /// While replies are arriving, the missing replies may merely be queued. So only silence triggers a
 /// retry, and the retries back off as the silence grows.
 void LogStore::restart_retry_timer() {
-  // Only a pause of this node can make the timer this late.
-  if (node_.now() - min_retry_delay / 4 > round_->retry_at) round_->outcome.was_paused = true;
   node_.cancel(round_->retry);
   round_->retry_at = node_.now() + std::clamp(silence(), min_retry_delay, max_retry_delay);
-  round_->retry = node_.after_detached(round_->retry_at - node_.now(), [this] { send_requests(); });
+  round_->retry = node_.after_detached(round_->retry_at - node_.now(), [this] {
+    detect_pause();
+    send_requests();
+  });
+}
+
+/// A running node fires its timers on time. So if the retry timer is well overdue, this node must
+/// have been paused, and the round's duration says nothing about the network.
+void LogStore::detect_pause() {
+  if (node_.now() - round_->retry_at > min_retry_delay / 4) round_->outcome.was_paused = true;
 }
 
 void LogStore::try_append() {
@@ -98,6 +105,7 @@ Node::RpcCallback LogStore::in_this_round(Node::RpcCallback callback) {
 
 /// An unusable reply counts as no reply, so it does not postpone the retry.
 void LogStore::advance_round(const NoteReply& note, const RpcResult& reply, Time sent_at) {
+  detect_pause();
   try {
     note(reply);
     apply_found_slots();

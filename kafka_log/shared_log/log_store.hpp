@@ -80,6 +80,7 @@ class LogStore {
   bool is_snapshot_worth_reading() const;
   void send_requests();
   void restart_retry_timer();
+  void detect_pause();
   void try_append();
   void read_slot(std::int64_t number);
   void read_snapshot();
