@@ -22,6 +22,7 @@ struct Register {
 int main(int argc, char** argv) {
   parse_options(argc, argv, "Replicates each transaction's final writes.");
   Node node;
+  node.set_reply_deadline(never);  // this workload's clients stay connected after a timeout
   std::map<std::string, Register> registers;
   std::int64_t clock = 0;
 

@@ -36,6 +36,14 @@ TEST_CASE("the simple solution replicates the timestamp that it has applied") {
   CHECK(value_after_write_at(time) == "peer");  // n1 wins a tie
 }
 
+TEST_CASE("the simple solution answers a transaction that arrived during a long pause") {
+  SimpleNode node("txn_rw_register");
+  const Json txn = {{"type", "txn"}, {"msg_id", 1}, {"txn", {{"w", 1, 2}}}};
+  node.now = 2 * default_reply_deadline;
+  // The request is dated to time 0, when the pause began.
+  CHECK(node.step(" 0 " + to_line({"c1", "n0", txn})).at("type") == "txn_ok");
+}
+
 TEST_CASE("the simple solution rejects internal messages from a client") {
   SimpleNode node("txn_rw_register");
   CHECK(error_code(node.deliver("c1", {{"type", "replicate"}})) == ErrorCode::not_supported);
