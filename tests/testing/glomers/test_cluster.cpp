@@ -115,7 +115,8 @@ void TestCluster::send(Message message) {
   ++message_count_;
   if (random_.chance(fault_probability_)) return;
   const bool is_between_nodes = members_.contains(message.src) && members_.contains(message.dest);
-  const int copies = is_between_nodes && random_.chance(fault_probability_) ? 2 : 1;
+  const bool may_duplicate = is_between_nodes || duplicates_service_messages_;
+  const int copies = may_duplicate && random_.chance(fault_probability_) ? 2 : 1;
   const auto sent = std::make_shared<Message>(std::move(message));
   for (int i = 0; i < copies; ++i)
     events_.at(add_delay(now_, latency_(*sent)), [this, sent] { deliver(*sent); });
