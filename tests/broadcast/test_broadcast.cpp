@@ -80,6 +80,26 @@ TEST_CASE("a longer interval results in fewer messages") {
   CHECK(messages(1300ms) * 2 < messages(250ms));
 }
 
+TEST_CASE("one lost heartbeat does not depose a healthy hub") {
+  const Time interval = GENERATE(120ms, 250ms, 300ms, 1300ms);
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    INFO("interval " << to_ms(interval) << " ms, seed " << seed);
+    Random random(seed);
+    TestCluster c(3, install<Broadcast>(interval), seed);
+    // Only n1 appends, so the hub sends it no entries. Every fourth message to n1 is lost.
+    int messages = 0;
+    c.set_latency([&](const Message& message) -> Time {
+      return message.dest == "n1" && ++messages % 4 == 0 ? never / 2 : 10ms;
+    });
+    int value = 0;
+    while (messages < 20) {
+      c.request("n1", broadcast(value++));
+      c.run_for(random.between(0s, 2 * interval));
+    }
+    CHECK_THAT(c.log(), !ContainsSubstring("suspects"));
+  }
+}
+
 TEST_CASE("a node answers every request immediately, even if it is cut off") {
   TestCluster c(3, install<Broadcast>());
   c.isolate("n1");

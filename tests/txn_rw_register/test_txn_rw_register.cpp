@@ -313,9 +313,9 @@ TEST_CASE("the first crash loses at most the writes of the last 120 ms plus a ne
   CHECK(run(c, crashed == "n0" ? "n1" : "n0", {read(1)})[0][2] >= writes - 13);
 }
 
-TEST_CASE("if the hub is dead, a second crash loses at most the last 3.2 to 5.2 s of writes") {
+TEST_CASE("if the hub is dead, a second crash loses at most the last 3.7 to 5.7 s of writes") {
   const auto [node_count, loss_bound] =
-      GENERATE(table<std::size_t, Time>({{3, 3200ms}, {25, 5200ms}}));
+      GENERATE(table<std::size_t, Time>({{3, 3700ms}, {25, 5700ms}}));
   TestCluster c(node_count, install<CausalTransactions>());
   c.run_for(10s);
   c.kill("n0");
