@@ -91,4 +91,12 @@ TEST_CASE("a cas in seq-kv applies to the newest state") {
     REQUIRE(error_code(ask(kv, "m" + std::to_string(i), cas("k", 90, 91))));
 }
 
+TEST_CASE("the replicas of lww-kv never converge, so half of all reads miss a write") {
+  Service kv = lww_kv_model(Random(3));
+  ask(kv, "n0", write("k", 1));
+  int misses = 0;
+  for (int i = 0; i < 1000; ++i) misses += value_of_k(kv, "n0") != 1;
+  CHECK((misses > 400 && misses < 600));
+}
+
 }  // namespace glomers::kv_requests
