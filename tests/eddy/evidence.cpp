@@ -303,7 +303,7 @@ class EvidenceCollector {
     for (const Op& other : run_.history)
       if (other.node == op.node)
         for (const std::string& type : other.successes()) last_successes[type] = other.id;
-    if (op.has_timed_out && last_successes.empty() && run_.messages.empty() && run_.faults.empty())
+    if (op.has_timed_out && last_successes.empty() && run_.messages.empty() && !run_.has_faults())
       details_.push_back(silence_hint);
     std::set<std::string> faults;
     for (const Fault* fault : run_.faults_during(op)) faults.insert(fault->description);
