@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds the keys and values in the workloads' operations, so that a report can follow them.
+// Finds the keys and values in the workloads' operations, so that eddy can follow them.
 
 #include <string>
 #include <vector>
