@@ -41,8 +41,10 @@ class EvidenceCollector {
  public:
   EvidenceCollector(const Finding& finding, const Run& run)
       : finding_(finding), run_(run), details_(finding.details) {
-    trace_.key = trace_.focus = finding.key;
-    if (finding.key.is_null() && !finding.leads.empty()) trace_.focus = finding.leads[0].item.value;
+    trace_.key = finding.key;
+    for (const Lead& lead : finding.leads)
+      trace_.focus.emplace_back(lead.item.key, lead.item.value);
+    if (finding.leads.empty()) trace_.focus.emplace_back(finding.key, nullptr);
   }
 
   Section collect() {
@@ -73,9 +75,10 @@ class EvidenceCollector {
     for (const auto& [item, id] : finding_.leads) follow_item(item, run_.history[id]);
     show_kills_before(op);
     if (finding_.leads.empty()) follow_number(op);
+    const Json& number = finding_.key.is_null() ? trace_.focus[0].second : finding_.key;
     for (const Op* shown : trace_.ops) {
       const auto is_relevant = [&](const MessageRecord& sent) {
-        return sent.was_sent_during(*shown) && !sent.is_reply() && mentions(sent, trace_.focus);
+        return sent.was_sent_during(*shown) && !sent.is_reply() && mentions(sent, number);
       };
       show(first_n(max_messages_per_op, messages_where(is_relevant)));
     }

@@ -261,9 +261,20 @@ TEST_CASE_METHOD(Story, "a runaway shows its last messages") {
 TEST_CASE("a shortened message keeps its short fields, and the number in question") {
   std::vector<int> list(100);
   std::iota(list.begin(), list.end(), 1000);
-  const std::string shortened =
-      abbreviate_json({{"from", list}, {"key", "k"}, {"to", list}}, 100, 1050);
+  const std::string shortened = abbreviate_json({{"from", list}, {"key", "k"}, {"to", list}}, 100,
+                                                {std::pair(nullptr, 1050)});
   CHECK_THAT(shortened,
              says(R"(1099],"key":"k","to":[1000)") && says(",1050,") && says("1005, ..."));
   CHECK(shortened.size() < 200);
+}
+
+TEST_CASE_METHOD(Story,
+                 "a shortened message keeps the write, even if its numbers occur elsewhere") {
+  const std::string padding(100, 'x');
+  const Json writes = {9, padding, 3, padding, {{"9", 3}}, padding, 9, padding};
+  op("n0", "txn", R"([["w", 9, 3]])", R"([["w", 9, 3]])");
+  send("n0", "n1", "replicate", to_text({{"writes", writes}}).c_str());
+  op("n0", "txn", R"([["r", 9, null]])", R"([["r", 9, 3]])").is_final = true;
+  op("n1", "txn", R"([["r", 9, null]])", R"([["r", 9, null]])").is_final = true;
+  CHECK_THAT(checked_as("txn-rw-register"), says(R"({"9":3})") && !says(padding));
 }
