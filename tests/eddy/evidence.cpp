@@ -325,7 +325,12 @@ class EvidenceCollector {
         details_.push_back(text("On ", op.node, ", no ", requests_of(failures), " after #",
                                 *last_success, " succeeded."));
         show(run_.history[*last_success]);
+      } else if (finding_.kind != FindingKind::no_success) {
+        details_.push_back(
+            text("On ", op.node, ", no ", requests_of(failures), " ever succeeded."));
       }
+      for (const Op* other : failures)  // those that hung together with the first
+        if (other->has_timed_out && other->invoked_at < failures[0]->completed_at) show(*other);
       if (failures[0] != &op) show_with_next_messages(*failures[0]);
     }
     show_with_next_messages(op);

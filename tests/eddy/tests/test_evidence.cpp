@@ -204,6 +204,36 @@ TEST_CASE_METHOD(Story, "the trace of a hang has its first failure, but no unrel
   CHECK_THAT(explain(run), says("n0 -> n1 forward") && !says(" s  partition"));
 }
 
+TEST_CASE_METHOD(Story,
+                 "a hang names its node and the other operations, even without any success") {
+  op("n0", "add", "1");
+  op("n0", "add", "2");
+  now += 10s;
+  op("n0", "add", "3");
+  for (Op& hung : run.history) {
+    hung.outcome = Outcome::info;
+    hung.has_timed_out = true;
+    hung.completed_at = hung.invoked_at + 5s;
+  }
+  run.last_outputs["n0"].note_output({0s, R"({"src":"n0","dest":"c0","body":{}})"});
+  const auto report = [this] {
+    run.verdict = verdict_of(run);
+    return explain(run);
+  };
+  SECTION("a silent node") {
+    CHECK_THAT(report(), says("n0 fell silent") && says("#1 hung") && !says("#2 hung"));
+  }
+  SECTION("a node that keeps sending") {
+    run.last_outputs["n0"].output.time = 1min;
+    CHECK_THAT(report(), says("On n0, no add ever succeeded") && says("add 2") && !says("add 3") &&
+                             !says("silent"));
+  }
+  SECTION("a paused node") {
+    run.faults = {{FaultKind::pause, "pause n0", 0s, 1min, {}, {"n0"}}};
+    CHECK_THAT(report(), !says("silent"));
+  }
+}
+
 TEST_CASE_METHOD(Story, "an earlier finding does not hide an anomaly of the transactions") {
   op("n0", "txn", R"([["w", 1, 2]])").outcome = Outcome::fail;
   op("n0", "txn", R"([["r", 1, null]])", R"([["r", 1, 2]])");
