@@ -114,7 +114,9 @@ def split_at_table(path, marker):
 
 def draw_plot(table):
     """Returns the plot as SVG, given the measurements for PLOT_TABLE."""
-    if not shutil.which("gnuplot") and subprocess.run([ROOT / "scripts/setup.sh", "gnuplot-nox"]).returncode:
+    if not shutil.which("gnuplot"):
+        subprocess.run([ROOT / "scripts/setup.sh", "gnuplot-nox"])
+    if not shutil.which("gnuplot"):
         sys.exit("metrics: drawing the plot needs gnuplot")
     rows = "".join(table.replace("|", " ").splitlines(keepends=True)[2:])
     script = f"$data << END\n{rows}END\n" + PLOT.with_suffix(".gnuplot").read_text()
