@@ -19,7 +19,8 @@ QUOTED_LINES, LINE_LENGTH = 25, 240
 
 
 def read_metrics(store):
-    """Returns Maelstrom's metrics, and the median latency of the successful writes in its history."""
+    """Returns Maelstrom's metrics, the median latency of the successful writes, and the number of failed operations
+    if there are any, because Maelstrom can pass a cluster in which most nodes never reply."""
     results = (store / "results.edn").read_text()
     metrics = {name: float(match[1]) for name, pattern in METRICS.items()
                if (match := re.search(pattern + r"\s+([\d.E-]+)", results))}
@@ -30,6 +31,8 @@ def read_metrics(store):
             invoked_ns[op["process"]] = int(op["time"])
         elif op["type"] == "ok" and op["f"] in ("add", "send", "txn"):
             latencies_ms[op["f"]].append((int(op["time"]) - invoked_ns[op["process"]]) / 1e6)
+        elif op["type"] != "ok" and op["process"] != "nemesis" and op["f"] != "crash":  # Kafka's client restarts
+            metrics["failed-ops"] = metrics.get("failed-ops", 0) + 1
     return metrics | {f"{f}-p50-ms": statistics.median(times) for f, times in latencies_ms.items()}
 
 
