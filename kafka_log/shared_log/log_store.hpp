@@ -34,7 +34,7 @@ class LogStore {
   struct Outcome {
     bool has_appended = false;
     /// The round found an empty slot and applied all earlier slots, so the state has every command
-    /// that was acknowledged before the round.
+    /// that was written before the round.
     bool has_reached_tail = false;
     Time round_trip{0};       ///< of the request that was answered last
     bool was_paused = false;  ///< if so, `round_trip` says nothing about the network
