@@ -228,6 +228,10 @@ TEST_CASE_METHOD(Story,
     CHECK_THAT(report(), says("On n0, no add ever succeeded") && says("add 2") && !says("add 3") &&
                              !says("silent"));
   }
+  SECTION("a node that has only dropped its last request") {
+    run.last_outputs["n0"].output.time = run.history.back().invoked_at + 1s;
+    CHECK_THAT(report(), !says("silent"));
+  }
   SECTION("a paused node") {
     run.faults = {{FaultKind::pause, "pause n0", 0s, 1min, {}, {"n0"}}};
     CHECK_THAT(report(), !says("silent"));
