@@ -36,6 +36,7 @@ constexpr std::size_t max_ops = 7;
 constexpr std::size_t max_messages = 20;
 constexpr std::size_t max_faults = 3;
 constexpr std::size_t max_messages_per_op = 4;
+constexpr std::size_t max_other_hangs = 3;
 
 class EvidenceCollector {
  public:
@@ -302,38 +303,71 @@ class EvidenceCollector {
   /// request no longer succeeds on the node, or never did, this also shows the first such failure.
   void follow_failure(const Op& op) {
     shows_retries_ = false;  // because a retry may not be among the next messages
-    std::map<std::string, std::optional<std::size_t>> last_successes;  // by type of request
-    for (const Op& other : run_.history)
-      if (other.node == op.node)
-        for (const std::string& type : other.successes()) last_successes[type] = other.id;
-    if (op.has_timed_out && last_successes.empty() && run_.messages.empty() && !run_.has_faults())
+    if (op.has_timed_out && last_successes_on(op.node).empty() && run_.messages.empty() &&
+        !run_.has_faults())
       details_.push_back(silence_hint);
     std::set<std::string> faults;
     for (const Fault* fault : run_.faults_during(op)) faults.insert(fault->description);
     const std::string list = abbreviate(join({faults.begin(), faults.end()}, "; "), 300);
     if (!faults.empty()) details_.push_back(text("Faults during ", op.name(), ": ", list, '.'));
 
-    const Ops failures = where(run_.history, [&](const Op& other) {
-      return other.node == op.node && other.has_failed() &&
-             last_successes[other.last_request()] < other.id;
-    });
+    const Ops failures = lasting_failures_on(op.node);
     if (failures.size() > 1 && contains(failures, &op)) {
-      std::optional<std::size_t> last_success;
-      for (const Op* failure : failures)
-        last_success = std::max(last_success, last_successes[failure->last_request()]);
-      if (last_success) {
-        details_.push_back(text("On ", op.node, ", no ", requests_of(failures), " after #",
-                                *last_success, " succeeded."));
-        show(run_.history[*last_success]);
-      } else if (finding_.kind != FindingKind::no_success) {
-        details_.push_back(
-            text("On ", op.node, ", no ", requests_of(failures), " ever succeeded."));
-      }
+      if (const Op* last_success = describe_lasting(failures)) show(*last_success);
       for (const Op* other : failures)  // those that hung together with the first
         if (other->has_timed_out && other->invoked_at < failures[0]->completed_at) show(*other);
       if (failures[0] != &op) show_with_next_messages(*failures[0]);
+      if (op.has_timed_out) show_other_hangs(op.node);
     }
     show_with_next_messages(op);
+  }
+
+  /// Nodes may be waiting for each other, so this shows when the first few other nodes got stuck.
+  void show_other_hangs(const std::string& known_node) {
+    std::vector<Ops> hangs;
+    for (const std::string& node : run_.options.node_ids()) {
+      const Ops failures = lasting_failures_on(node);
+      if (node != known_node && failures.size() > 1 && failures[0]->has_timed_out)
+        hangs.push_back(failures);
+    }
+    std::ranges::sort(hangs, {}, [](const Ops& failures) { return failures[0]->id; });
+    for (const Ops& failures : first_n(max_other_hangs, hangs)) {
+      describe_lasting(failures);
+      show(*failures[0]);
+    }
+  }
+
+  /// Returns the id of the last operation in which each type of request succeeded on the node.
+  std::map<std::string, std::optional<std::size_t>> last_successes_on(
+      const std::string& node) const {
+    std::map<std::string, std::optional<std::size_t>> last_successes;
+    for (const Op& op : run_.history)
+      if (op.node == node)
+        for (const std::string& type : op.successes()) last_successes[type] = op.id;
+    return last_successes;
+  }
+
+  /// Returns the node's failures after which the same type of request never succeeded.
+  Ops lasting_failures_on(const std::string& node) const {
+    auto last_successes = last_successes_on(node);
+    return where(run_.history, [&](const Op& op) {
+      return op.node == node && op.has_failed() && last_successes[op.last_request()] < op.id;
+    });
+  }
+
+  /// Says since when one node's requests have been failing. Returns their last success, if any.
+  const Op* describe_lasting(const Ops& failures) {
+    const std::string& node = failures[0]->node;
+    auto last_successes = last_successes_on(node);
+    std::optional<std::size_t> last;
+    for (const Op* failure : failures)
+      last = std::max(last, last_successes[failure->last_request()]);
+    const std::string start = text("On ", node, ", no ", requests_of(failures));
+    if (last)
+      details_.push_back(text(start, " after #", *last, " succeeded."));
+    else if (finding_.kind != FindingKind::no_success)
+      details_.push_back(start + " ever succeeded.");
+    return last ? &run_.history[*last] : nullptr;
   }
 
   void show_with_next_messages(const Op& op) {

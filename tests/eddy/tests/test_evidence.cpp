@@ -238,6 +238,19 @@ TEST_CASE_METHOD(Story,
   }
 }
 
+TEST_CASE_METHOD(Story, "a hang also shows where the other nodes got stuck") {
+  op("n1", "add", "1");
+  op("n2", "add", "2");
+  for (const char* node : {"n0", "n1", "n0", "n1"}) {
+    Op& hung = op(node, "add", "3");
+    hung.outcome = Outcome::info;
+    hung.has_timed_out = true;
+  }
+  run.verdict = verdict_of(run);
+  CHECK_THAT(explain(run), says("On n0, no add ever") && says("On n1, no add after #0") &&
+                               says("#3 on n1: add 3") && !says("n2"));
+}
+
 TEST_CASE_METHOD(Story, "an earlier finding does not hide an anomaly of the transactions") {
   op("n0", "txn", R"([["w", 1, 2]])").outcome = Outcome::fail;
   op("n0", "txn", R"([["r", 1, null]])", R"([["r", 1, 2]])");
