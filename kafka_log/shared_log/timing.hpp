@@ -33,7 +33,7 @@ class Timing {
   }
 
   /// A forward takes at least two round trips (to the leader, then to lin-kv), so its duration is
-  /// halved. It may also include a pause of either node, so it counts as at most one probe timeout.
+  /// halved. Either node may also have been paused, so the sample is capped at one probe timeout.
   void note_forward(Time duration) { note_round_trip(std::min(duration / 2, probe_timeout())); }
 
   bool knows_round_trip() const { return round_trip_.has_value(); }
