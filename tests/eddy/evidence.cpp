@@ -311,9 +311,9 @@ class EvidenceCollector {
     const std::string list = abbreviate(join({faults.begin(), faults.end()}, "; "), 300);
     if (!faults.empty()) details_.push_back(text("Faults during ", op.name(), ": ", list, '.'));
 
-    const Ops failures = lasting_failures_on(op.node);
+    const Ops failures = permanent_failures_on(op.node);
     if (failures.size() > 1 && contains(failures, &op)) {
-      if (const Op* last_success = describe_lasting(failures)) show(*last_success);
+      if (const Op* last_success = describe_permanent_failures(failures)) show(*last_success);
       for (const Op* other : failures)  // those that hung together with the first
         if (other->has_timed_out && other->invoked_at < failures[0]->completed_at) show(*other);
       if (failures[0] != &op) show_with_next_messages(*failures[0]);
@@ -326,13 +326,13 @@ class EvidenceCollector {
   void show_other_hangs(const std::string& known_node) {
     std::vector<Ops> hangs;
     for (const std::string& node : run_.options.node_ids()) {
-      const Ops failures = lasting_failures_on(node);
+      const Ops failures = permanent_failures_on(node);
       if (node != known_node && failures.size() > 1 && failures[0]->has_timed_out)
         hangs.push_back(failures);
     }
     std::ranges::sort(hangs, {}, [](const Ops& failures) { return failures[0]->id; });
     for (const Ops& failures : first_n(max_other_hangs, hangs)) {
-      describe_lasting(failures);
+      describe_permanent_failures(failures);
       show(*failures[0]);
     }
   }
@@ -348,15 +348,15 @@ class EvidenceCollector {
   }
 
   /// Returns the node's failures after which the same type of request never succeeded.
-  Ops lasting_failures_on(const std::string& node) const {
+  Ops permanent_failures_on(const std::string& node) const {
     auto last_successes = last_successes_on(node);
     return where(run_.history, [&](const Op& op) {
       return op.node == node && op.has_failed() && last_successes[op.last_request()] < op.id;
     });
   }
 
-  /// Says since when one node's requests have been failing. Returns their last success, if any.
-  const Op* describe_lasting(const Ops& failures) {
+  /// Reports when a node's failing requests last succeeded. Returns the last success, or null.
+  const Op* describe_permanent_failures(const Ops& failures) {
     const std::string& node = failures[0]->node;
     auto last_successes = last_successes_on(node);
     std::optional<std::size_t> last;
