@@ -50,7 +50,7 @@ class EvidenceCollector {
 
   Section collect() {
     if (finding_.kind == FindingKind::runaway)
-      show(last_n(10, messages_where([](auto&) { return true; })));
+      show_messages(last_n(10, messages_where([](auto&) { return true; })));
     if (!finding_.ops.empty()) follow_ops();
     if (!trace_.lines().empty() && trace_.messages.size() < run_.messages.size()) {
       const auto lost = std::ranges::count_if(run_.messages, &MessageRecord::is_lost);
@@ -69,7 +69,7 @@ class EvidenceCollector {
   void follow_ops() {
     if (run_.spoofed_message)
       details_.push_back(*run_.spoofed_message + ". The trace omits or mislabels such messages.");
-    for (const std::size_t id : finding_.ops) show(run_.history[id]);
+    for (const std::size_t id : finding_.ops) show_op(run_.history[id]);
     const Op& op = run_.history[finding_.ops.back()];
     if (op.has_failed()) return follow_failure(op);
     calls_ = calls_by_key(run_);
@@ -81,7 +81,7 @@ class EvidenceCollector {
       const auto is_relevant = [&](const MessageRecord& sent) {
         return sent.was_sent_during(*shown) && !sent.is_reply() && mentions(sent, number);
       };
-      show(first_n(max_messages_per_op, messages_where(is_relevant)));
+      show_messages(first_n(max_messages_per_op, messages_where(is_relevant)));
     }
   }
 
@@ -92,16 +92,16 @@ class EvidenceCollector {
 
   // The trace has limited room, so a rule shows its most important facts first.
 
-  void show(const Op& op) {
+  void show_op(const Op& op) {
     if (trace_.ops.size() < max_ops && !contains(trace_.ops, &op)) trace_.ops.push_back(&op);
   }
 
   /// Half of an exchange would mislead, because a reply does not name its key.
-  void show(const MessageRecord& sent) {
+  void show_message(const MessageRecord& sent) {
     if (trace_.messages.size() >= max_messages || contains(trace_.messages, &sent)) return;
     trace_.messages.push_back(&sent);
     const MessageRecord& request = start_of_exchange(sent, run_);
-    show(request);
+    show_message(request);
     if (sent.is_request()) show_next(sent, [&](const auto& next) { return next.answers(sent); });
     if (sent.type != "error" || !shows_retries_) return;
     // Without the next request for the key, it would look as if the node had ignored the error.
@@ -113,39 +113,41 @@ class EvidenceCollector {
   void show_next(const MessageRecord& after,
                  const std::function<bool(const MessageRecord&)>& fits) {
     for (std::size_t i = after.index + 1; i < run_.messages.size(); ++i)
-      if (fits(run_.messages[i])) return show(run_.messages[i]);
+      if (fits(run_.messages[i])) return show_message(run_.messages[i]);
   }
 
-  void show(const Call& call) { show(*call.reply); }
-
-  template <class Fact>
-  void show(const std::vector<const Fact*>& facts) {
-    for (const Fact* fact : facts) show(*fact);
+  void show_messages(const Messages& messages) {
+    for (const MessageRecord* sent : messages) show_message(*sent);
   }
 
-  void show(const std::vector<KeyHistory>& keys) {
+  void show_calls(const Calls& calls) {
+    for (const Call* call : calls) show_message(*call->reply);
+  }
+
+  void show_keys(const std::vector<KeyHistory>& keys) {
     const std::size_t count = keys.size() == 1 ? 3 : 1;
-    for (const KeyHistory& key : keys) show(last_n(count, key.replies));
-    for (const KeyHistory& key : keys) show(last_n(count, key.writes));
+    for (const KeyHistory& key : keys) show_calls(last_n(count, key.replies));
+    for (const KeyHistory& key : keys) show_calls(last_n(count, key.writes));
   }
 
   void show_with_pending_ops(const MessageRecord& sent) {
-    show(sent);
-    show(last_n(2, where(run_.history, [&](const Op& op) { return sent.was_sent_during(op); })));
+    show_message(sent);
+    const Ops pending = where(run_.history, [&](const Op& op) { return sent.was_sent_during(op); });
+    for (const Op* op : last_n(2, pending)) show_op(*op);
   }
 
   /// Shows a lost message and the next messages on its link, because the bug may be in a retry.
   /// If it is a reply, the retry is on the link of its request.
   void show_loss(const MessageRecord& lost) {
-    show(lost);
+    show_message(lost);
     const MessageRecord& earlier = start_of_exchange(lost, run_);
     Messages next = messages_where([&](const MessageRecord& sent) {
       return sent.index >= earlier.index && sent.has_link_of(earlier) &&
              sent.is_reply() == earlier.is_reply();
     });
-    show(first_n(4, next));
+    show_messages(first_n(4, next));
     std::erase_if(next, [](const MessageRecord* sent) { return sent->is_lost(); });
-    show(first_n(1, next));
+    show_messages(first_n(1, next));
   }
 
   /// A kill erases a node's memory, so it matters even if it affected no message.
@@ -176,28 +178,28 @@ class EvidenceCollector {
     const std::vector<KeyHistory> keys = keys_used_by(reader, item.key, calls_);
     const Ops senders =
         where(run_.history, [&](const Op& op) { return contains(items_sent(op), item); });
-    if (senders.empty()) return show(keys);
+    if (senders.empty()) return show_keys(keys);
     const Op& origin = *senders[0];
     DataFlow flow(origin, item, run_);
-    show(origin);
-    show(flow.paths[reader.node]);
+    show_op(origin);
+    show_messages(flow.paths[reader.node]);
     if (finding_.kind == FindingKind::over_limit)
       return describe_latency(origin, flow.paths[reader.node], reader);
-    if (&origin == &reader || contains(items_returned(reader), item)) return show(keys);
+    if (&origin == &reader || contains(items_returned(reader), item)) return show_keys(keys);
 
     // The reader misses the item.
     const Ops earlier = where(run_.history, [&](const Op& op) {
       return op.node == reader.node && op.precedes(reader) && contains(items_returned(op), item);
     });
     if (!earlier.empty()) {
-      show(*earlier.back());
+      show_op(*earlier.back());
       details_.push_back(text("Before ", reader.name(), ", the last ", reader.f, " on ",
                               reader.node, " that returned the value ", item.value, " was ",
                               earlier.back()->name(), '.'));
     } else if (reader.node != origin.node) {
       show_replication(item, flow, reader);
     }
-    show(keys);
+    show_keys(keys);
     if (item.key.is_null())
       describe_final_reads(
           [&](const Op& op) { return contains(op.result, item.value) ? "present" : "missing"; });
@@ -219,14 +221,14 @@ class EvidenceCollector {
     std::erase_if(copies, [&](const MessageRecord* sent) { return !mentions(*sent, item); });
 
     if (!copies.empty() && copies[0]->is_lost()) show_loss(*copies[0]);
-    show(first_n(3, copies));
+    show_messages(first_n(3, copies));
     if (copies.empty() && !relevant.empty())  // the link just before and after the item was known
-      show(last_n(2, messages_where([&](const MessageRecord& sent) {
-                    return sent.index <= relevant[0]->index && sent.has_link_of(*relevant[0]) &&
-                           !sent.is_reply();
-                  })));
+      show_messages(last_n(2, messages_where([&](const MessageRecord& sent) {
+                             return sent.index <= relevant[0]->index &&
+                                    sent.has_link_of(*relevant[0]) && !sent.is_reply();
+                           })));
     if (flow.knows(reader.node)) return;
-    for (const auto& [server, path] : flow.paths) show(path);
+    for (const auto& [server, path] : flow.paths) show_messages(path);
     if (const auto absence = describe_absence(item.value, reader, run_))
       details_.push_back(*absence);
   }
@@ -250,7 +252,7 @@ class EvidenceCollector {
     const std::vector<KeyHistory> keys = keys_used_by(op, finding_.key, calls_);
     if (finding_.kind == wrong_sum || finding_.kind == forgotten_commit)
       for (const KeyHistory& key : keys) describe_decrease(key);
-    show(keys);
+    show_keys(keys);
     if (finding_.kind == wrong_sum)
       describe_final_reads([](const Op& read) { return to_text(read.result); });
     if (finding_.kind == wrong_sum || finding_.kind == impossible_read) follow_sum(op);
@@ -268,11 +270,11 @@ class EvidenceCollector {
     const MessageRecord& write = *found[0]->request;
     details_.push_back(text(write.src, "'s ", write.type, " lowered ", key.name, " from ",
                             found[1]->written, " to ", found[0]->written, '.'));
-    show(Calls{found[1], found[0]});
-    show(last_n(1, where(calls_.at(key.name), [&](const Call& call) {
-                  return is_read(&call) && call.reply->dest == write.src &&
-                         call.reply->arrived_at <= write.sent_at;
-                })));
+    show_calls(Calls{found[1], found[0]});
+    show_calls(last_n(1, where(calls_.at(key.name), [&](const Call& call) {
+                        return is_read(&call) && call.reply->dest == write.src &&
+                               call.reply->arrived_at <= write.sent_at;
+                      })));
   }
 
   /// A sum hides its terms, so we cannot search for an add. Instead this shows the last failed
@@ -290,9 +292,9 @@ class EvidenceCollector {
     }
     for (const auto& [status_and_type, sent] : last_faulty) {
       show_with_pending_ops(start_of_exchange(*sent, run_));
-      show(*sent);
+      show_message(*sent);
     }
-    for (const auto& [peer, sent] : last_by_peer) show(*sent);
+    for (const auto& [peer, sent] : last_by_peer) show_message(*sent);
     for (const auto& [status_and_type, sent] : last_faulty)
       if (sent->is_lost()) show_loss(*sent);
   }
@@ -313,9 +315,9 @@ class EvidenceCollector {
 
     const Ops failures = permanent_failures_on(op.node);
     if (failures.size() > 1 && contains(failures, &op)) {
-      if (const Op* last_success = describe_permanent_failures(failures)) show(*last_success);
+      if (const Op* last_success = describe_permanent_failures(failures)) show_op(*last_success);
       for (const Op* other : failures)  // those that hung together with the first
-        if (other->has_timed_out && other->invoked_at < failures[0]->completed_at) show(*other);
+        if (other->has_timed_out && other->invoked_at < failures[0]->completed_at) show_op(*other);
       if (failures[0] != &op) show_with_next_messages(*failures[0]);
       if (op.has_timed_out) show_other_hangs(op.node);
     }
@@ -333,7 +335,7 @@ class EvidenceCollector {
     std::ranges::sort(hangs, {}, [](const Ops& failures) { return failures[0]->id; });
     for (const Ops& failures : first_n(max_other_hangs, hangs)) {
       describe_permanent_failures(failures);
-      show(*failures[0]);
+      show_op(*failures[0]);
     }
   }
 
@@ -371,7 +373,7 @@ class EvidenceCollector {
   }
 
   void show_with_next_messages(const Op& op) {
-    show(op);
+    show_op(op);
     const Messages next = messages_where([&](const MessageRecord& sent) {
       return sent.was_sent_during(op) && (!op.commit || sent.sent_at >= op.commit->sent_at);
     });
