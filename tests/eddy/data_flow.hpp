@@ -91,6 +91,13 @@ inline const MessageRecord& start_of_exchange(const MessageRecord& sent, const R
   return run.messages[sent.index];
 }
 
+/// Returns the first reply to a request, or else the message itself.
+inline const MessageRecord& end_of_exchange(const MessageRecord& sent, const Run& run) {
+  for (std::size_t i = sent.index + 1; sent.is_request() && i < run.messages.size(); ++i)
+    if (run.messages[i].answers(sent)) return run.messages[i];
+  return run.messages[sent.index];
+}
+
 /// A request to a service, and its reply.
 struct Call {
   const MessageRecord* request;

@@ -97,23 +97,26 @@ class EvidenceCollector {
   }
 
   /// Half of an exchange would mislead, because a reply does not name its key.
-  void show_message(const MessageRecord& sent) {
+  void show_exchange(const MessageRecord& sent) {
     if (trace_.messages.size() >= max_messages || contains(trace_.messages, &sent)) return;
     trace_.messages.push_back(&sent);
-    const MessageRecord& request = start_of_exchange(sent, run_);
-    show_message(request);
-    if (sent.is_request()) show_next(sent, [&](const auto& next) { return next.answers(sent); });
-    if (sent.type != "error" || !shows_retries_) return;
-    // Without the next request for the key, it would look as if the node had ignored the error.
-    show_next(sent, [&](const MessageRecord& next) {
-      return next.has_link_of(request) && next.is_request() && next.key() == request.key();
-    });
+    show_exchange(start_of_exchange(sent, run_));
+    show_exchange(end_of_exchange(sent, run_));
   }
 
-  void show_next(const MessageRecord& after,
-                 const std::function<bool(const MessageRecord&)>& fits) {
-    for (std::size_t i = after.index + 1; i < run_.messages.size(); ++i)
-      if (fits(run_.messages[i])) return show_message(run_.messages[i]);
+  /// After an error, this also shows the next request for the key, or else it would look as if the
+  /// node had ignored the error. One retry is enough for that.
+  void show_message(const MessageRecord& sent) {
+    if (contains(trace_.messages, &sent)) return;
+    show_exchange(sent);
+    const MessageRecord& request = start_of_exchange(sent, run_);
+    const MessageRecord& reply = end_of_exchange(sent, run_);
+    if (reply.type != "error") return;
+    for (std::size_t i = reply.index + 1; i < run_.messages.size(); ++i) {
+      const MessageRecord& next = run_.messages[i];
+      if (next.has_link_of(request) && next.is_request() && next.key() == request.key())
+        return show_exchange(next);
+    }
   }
 
   void show_messages(const Messages& messages) {
@@ -130,8 +133,7 @@ class EvidenceCollector {
     for (const KeyHistory& key : keys) show_calls(last_n(count, key.writes));
   }
 
-  void show_with_pending_ops(const MessageRecord& sent) {
-    show_message(sent);
+  void show_pending_ops(const MessageRecord& sent) {
     const Ops pending = where(run_.history, [&](const Op& op) { return sent.was_sent_during(op); });
     for (const Op* op : last_n(2, pending)) show_op(*op);
   }
@@ -291,7 +293,7 @@ class EvidenceCollector {
         last_by_peer[sent.src] = &sent;
     }
     for (const auto& [status_and_type, sent] : last_faulty) {
-      show_with_pending_ops(start_of_exchange(*sent, run_));
+      show_pending_ops(start_of_exchange(*sent, run_));
       show_message(*sent);
     }
     for (const auto& [peer, sent] : last_by_peer) show_message(*sent);
@@ -304,7 +306,6 @@ class EvidenceCollector {
   /// A failure may only be the consequence of an earlier one, as in a deadlock. So if a type of
   /// request no longer succeeds on the node, or never did, this also shows the first such failure.
   void follow_failure(const Op& op) {
-    shows_retries_ = false;  // because a retry may not be among the next messages
     if (op.has_timed_out && last_successes_on(op.node).empty() && run_.messages.empty() &&
         !run_.has_faults())
       details_.push_back(silence_hint);
@@ -378,7 +379,10 @@ class EvidenceCollector {
       return sent.was_sent_during(op) && (!op.commit || sent.sent_at >= op.commit->sent_at);
     });
     if (next.empty()) return;
-    for (const auto* sent : first_n(max_messages_per_op, next)) show_with_pending_ops(*sent);
+    for (const auto* sent : first_n(max_messages_per_op, next)) {
+      show_exchange(*sent);  // without its retry, which may not be among the next messages
+      show_pending_ops(*sent);
+    }
     trace_.footnotes.push_back(text("(After ", op.name(), ", the trace shows ", op.node,
                                     "'s next few messages, which may be unrelated to it.)"));
   }
@@ -388,7 +392,6 @@ class EvidenceCollector {
   std::map<std::string, std::vector<Call>> calls_;
   Trace trace_;
   Strings details_;
-  bool shows_retries_ = true;
 };
 
 }  // namespace

@@ -166,19 +166,20 @@ TEST_CASE_METHOD(Story, "a finding about Kafka's messages shows their sends, and
                                       says(R"(commit_offsets {"9":0})"));
 }
 
-TEST_CASE_METHOD(Story, "an error is shown with its retry, unless the request had timed out") {
+TEST_CASE_METHOD(Story, "an error is shown with one retry, unless the request had timed out") {
   op("n0", "send", R"(["9", 1])", "0");
   MessageRecord& error = call("n0", "cas", R"({"key":9,"to":"first"})");
   error.type = "error";
   error.in_reply_to = run.messages[0].msg_id = "1";
   run.history[0].completed_at = now;
   send("n0", "seq-kv", "read", R"({"key":8})", /*is_lost=*/true);
-  call("n0", "cas", R"({"key":9,"to":"second"})");
+  call("n0", "cas", R"({"key":9,"to":"second"})").type = "error";
   run.messages[3].msg_id = "2";
+  send("n0", "seq-kv", "cas", R"({"key":9,"to":"third"})").msg_id = "3";
   op("n1", "send", R"(["9", 2])", "0");
   CHECK_THAT(checked_as("kafka"),
-             says("second") && !says(R"("key":8)") &&
-                 says("trace.txt has 5 messages between servers, 1 of them lost"));
+             says("second") && !says("third") && !says(R"("key":8)") &&
+                 says("trace.txt has 6 messages between servers, 1 of them lost"));
   now = error.arrived_at;
   CHECK_THAT(timed_out(), says("first") && !says("second"));
 }
