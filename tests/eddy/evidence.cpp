@@ -317,12 +317,20 @@ class EvidenceCollector {
     const Ops failures = permanent_failures_on(op.node);
     if (failures.size() > 1 && contains(failures, &op)) {
       if (const Op* last_success = describe_permanent_failures(failures)) show_op(*last_success);
-      for (const Op* other : failures)  // those that hung together with the first
-        if (other->has_timed_out && other->invoked_at < failures[0]->completed_at) show_op(*other);
+      show_hung_with(*failures[0]);
       if (failures[0] != &op) show_with_next_messages(*failures[0]);
       if (op.has_timed_out) show_other_hangs(op.node);
     }
+    show_hung_with(op);
     show_with_next_messages(op);
+  }
+
+  /// Shows the operations that hung on the same node at the same time.
+  void show_hung_with(const Op& op) {
+    for (const Op& other : run_.history)
+      if (other.node == op.node && other.has_timed_out && !other.precedes(op) &&
+          !op.precedes(other))
+        show_op(other);
   }
 
   /// Nodes may be waiting for each other, so this shows when the first few other nodes got stuck.

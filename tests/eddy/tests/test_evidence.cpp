@@ -239,6 +239,17 @@ TEST_CASE_METHOD(Story,
   }
 }
 
+TEST_CASE_METHOD(Story,
+                 "a timeout shows what hung with it, even if a request succeeded in between") {
+  op("n0", "add", "1");
+  op("n0", "add", "2");
+  Op& other = op("n0", "add", "3");
+  other.outcome = Outcome::info;
+  other.has_timed_out = true;
+  now += 3s;
+  CHECK_THAT(timed_out(), says("add 3") && !says("add 2"));
+}
+
 TEST_CASE_METHOD(Story, "a hang also shows where the other nodes got stuck") {
   op("n1", "add", "1");
   op("n2", "add", "2");
