@@ -117,8 +117,9 @@ TEST_CASE("a value on a running node reaches every connected node, including res
   c.make_flaky(20ms, GENERATE(0.0, 0.1));
   c.restart("n2");
   c.restart("n3");
+  c.request("n2", broadcast(2));  // so n2 has its own value when it catches up, while n3 is empty
   c.run_for(60s);
-  for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1}));
+  for (const std::string& id : c.ids()) CHECK(read(c, id) == Json({1, 2}));
 }
 
 TEST_CASE("once all nodes have all values, the cluster becomes quiescent") {

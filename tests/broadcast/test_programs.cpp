@@ -31,11 +31,17 @@ TEST_CASE("the simple broadcast resends every 150 ms, however long a partition l
   for (int round = 0; round < 400; ++round) REQUIRE(node.advance(150ms).contains("values"));
 }
 
-TEST_CASE("the simple broadcast stops resending, however late the acknowledgement is") {
+TEST_CASE("the simple broadcast resends a value until it is acknowledged, however late") {
   SimpleNode sender("broadcast"), receiver("broadcast");
+  receiver.deliver("c1", {{"type", "broadcast"}, {"message", 6}});
   sender.deliver("c1", {{"type", "broadcast"}, {"message", 7}});
   const Json ack = receiver.deliver("n1", sender.advance(1s));
-  CHECK(sender.advance(60s).at("type") == "gossip");
+  sender.deliver("c1", {{"type", "broadcast"}, {"message", 8}});
+  const Json resent = sender.advance(60s);
+  CHECK(resent.at("values") == Json({7, 8}));
   sender.deliver("n1", ack);
+  CHECK(sender.advance(1s).at("values") == Json::array({8}));
+  sender.deliver("n1", receiver.deliver("n1", resent));
   CHECK(sender.advance(1s).is_null());
+  CHECK(receiver.deliver("c1", {{"type", "read"}}).at("messages") == Json({6, 7, 8}));
 }

@@ -22,5 +22,16 @@ TEST_CASE("the simple counter fetches its sum from seq-kv at its first read, and
   const Json fetch = node.deliver("c1", {{"type", "read"}});
   CHECK(node.answer(fetch, {{"type", "read_ok"}, {"value", 5}}).at("value") == 5);
   node.answer(node.advance(1s), {{"type", "read_ok"}, {"value", 6}});
+  node.answer(node.advance(1s), {{"type", "read_ok"}, {"value", 4}});  // stale
   CHECK(node.deliver("c1", {{"type", "read"}}).at("value") == 6);
+}
+
+TEST_CASE("after a conflict, the simple counter adds to the sum that it has fetched") {
+  SimpleNode node("g_counter");
+  node.deliver("n1", {{"type", "gossip"}, {"sum", 5}});
+  const Json cas = node.deliver("c1", {{"type", "add"}, {"delta", 3}});
+  const Json fetch = node.answer(cas, error_body(ErrorCode::precondition_failed));
+  const Json retry = node.answer(fetch, {{"type", "read_ok"}, {"value", 8}});
+  CHECK(retry.at("from") == 8);
+  CHECK(retry.at("to") == 11);
 }

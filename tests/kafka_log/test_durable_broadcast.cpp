@@ -15,3 +15,14 @@ TEST_CASE("the values of a durable broadcast survive a crash of all nodes") {
   for (const std::string& id : c.ids())
     CHECK(to_text(c.request(id, {{"type", "read"}}).at("messages")) == to_text(values));
 }
+
+TEST_CASE("a snapshot adds only the missing values to a durable broadcast") {
+  TestCluster c(2, install<DurableBroadcast>());
+  const std::string large(shared_log::StateMachine::min_snapshot_bytes, 'x');
+  for (const int value : {1, 2}) c.request("n1", {{"type", "broadcast"}, {"message", value}});
+  for (int i = 0; i < 10; ++i) c.request("n0", {{"type", "broadcast"}, {"message", large}});
+  c.run_for(1s);
+  CHECK(c.request("n1", {{"type", "read"}}).at("messages") == Json({1, 2, large}));
+  c.request("n1", {{"type", "broadcast"}, {"message", large}});
+  CHECK(c.request("n1", {{"type", "read"}}).at("messages").size() == 3);
+}

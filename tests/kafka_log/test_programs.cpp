@@ -32,3 +32,15 @@ TEST_CASE("the simple log retries a send only until the reply deadline") {
   }
   CHECK(node.now == default_reply_deadline);
 }
+
+TEST_CASE("after a conflict, the simple log merges a commit into the offsets that it has reread") {
+  SimpleNode node("kafka_log");
+  const Json read =
+      node.deliver("c1", {{"type", "commit_offsets"}, {"offsets", {{"k", 5}, {"l", 5}}}});
+  const Json cas = node.answer(read, {{"type", "read_ok"}, {"value", {{"j", 1}, {"k", 1}}}});
+  node.answer(cas, error_body(ErrorCode::precondition_failed));
+  const Json stored = {{"j", 2}, {"k", 7}, {"l", 2}};
+  const Json retry = node.answer(node.advance(100ms), {{"type", "read_ok"}, {"value", stored}});
+  CHECK(retry.at("from") == stored);
+  CHECK(retry.at("to") == Json({{"j", 2}, {"k", 7}, {"l", 5}}));
+}

@@ -36,6 +36,22 @@ TEST_CASE("the simple solution replicates the timestamp that it has applied") {
   CHECK(value_after_write_at(time) == "peer");  // n1 wins a tie
 }
 
+TEST_CASE("in the simple solution, a resent transaction overwrites only the older registers") {
+  SimpleNode node("txn_rw_register");
+  const auto replicate = [&](int time, const Json& writes) {
+    node.deliver("n1", {{"type", "replicate"}, {"time", time}, {"writes", writes}});
+  };
+  const auto run = [&](const Json& txn) {
+    return node.deliver("c1", {{"type", "txn"}, {"txn", txn}}).at("txn");
+  };
+  replicate(1, {{"1", "old"}, {"2", "old"}});
+  replicate(5, {{"1", "new"}, {"3", "new"}});
+  replicate(2, {{"1", "resent"}, {"2", "resent"}});
+  run({{"w", 3, "own"}});  // would lose if the clock had gone back
+  CHECK(run({{"r", 1, nullptr}, {"r", 2, nullptr}, {"r", 3, nullptr}}) ==
+        Json({{"r", 1, "new"}, {"r", 2, "resent"}, {"r", 3, "own"}}));
+}
+
 TEST_CASE("the simple solution answers a transaction that arrived during a long pause") {
   SimpleNode node("txn_rw_register");
   const Json txn = {{"type", "txn"}, {"msg_id", 1}, {"txn", {{"w", 1, 2}}}};

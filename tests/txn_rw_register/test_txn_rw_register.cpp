@@ -145,15 +145,18 @@ TEST_CASE("a malformed serializable transaction from another node is rejected") 
   CHECK(error_code(leader.request(Json::parse(forward), "n1")) == ErrorCode::malformed_request);
 }
 
-TEST_CASE("a snapshot restores the serializable registers") {
-  TestCluster c(1, install<SerializableTransactions>());
-  run(c, "n0", {write("first", 1)});
-  for (int i = 0; i < 1000 && c.log().find("snapshot") == std::string::npos; ++i)
-    run(c, "n0", {write("last", std::string(1000, 'x'))});
+TEST_CASE("a snapshot replaces the serializable registers of an idle or a restarted node") {
+  TestCluster c(2, install<SerializableTransactions>());
+  run(c, "n1", {write(1, "old"), write(2, "old"), write(3, "old")});
+  run(c, "n0", {write(2, "new"), write(3, nullptr), write(4, "new")});
+  // The leader forgets those slots, so n1 can only catch up from a snapshot.
+  const std::string padding(shared_log::StateMachine::min_snapshot_bytes, 'x');
+  for (int i = 0; i < 10; ++i) run(c, "n0", {write("padding", padding)});
   REQUIRE_THAT(c.log(), ContainsSubstring("snapshot"));
   c.run_for(1s);
-  c.restart("n0");
-  CHECK(run(c, "n0", {read("first")})[0][2] == 1);
+  if (GENERATE(false, true)) c.restart("n1");
+  CHECK(run(c, "n1", {read(1), read(2), read(3), read(4)}) ==
+        Json({{"r", 1, "old"}, {"r", 2, "new"}, {"r", 3, nullptr}, {"r", 4, "new"}}));
 }
 
 TEST_CASE("a serializable transaction sees all earlier transactions, even in a partition") {
@@ -166,9 +169,12 @@ TEST_CASE("a serializable transaction sees all earlier transactions, even in a p
 
 TEST_CASE("a node that is cut off still runs transactions, and the nodes converge afterwards") {
   TestCluster c(2, install<CausalTransactions>());
+  run(c, "n0", {write(3, "old"), write(4, "old"), write(5, "old")});
+  c.run_for(1s);
   c.cut("n0", "n1");
-  run(c, "n0", {write(1, "a"), write(2, "a")});
-  run(c, "n1", {write(1, "b"), write(2, "b")});
+  run(c, "n0", {write(1, "a"), write(2, "a"), write(3, "a")});
+  run(c, "n1", {write(1, "b"), write(2, "b"), write(4, "b")});
+  c.run_for(1s);  // the deltas are lost, so both nodes need a catch-up
   CHECK(run(c, "n0", {read(1)}) == Json::array({{"r", 1, "a"}}));
   CHECK(run(c, "n1", {read(1)}) == Json::array({{"r", 1, "b"}}));
   c.heal();
@@ -176,6 +182,9 @@ TEST_CASE("a node that is cut off still runs transactions, and the nodes converg
   const Json values = run(c, "n0", {read(1), read(2)});
   CHECK(values[0][2] == values[1][2]);
   CHECK(run(c, "n1", {read(1), read(2)}) == values);
+  for (const std::string& id : c.ids())
+    CHECK(run(c, id, {read(3), read(4), read(5)}) ==
+          Json({{"r", 3, "a"}, {"r", 4, "b"}, {"r", 5, "old"}}));
 }
 
 TEST_CASE("a write supersedes every write that its node has seen") {
@@ -190,12 +199,13 @@ TEST_CASE("a write supersedes every write that its node has seen") {
 TEST_CASE("a write on a restarted node supersedes the writes from before the restart") {
   TestCluster c(3, install<CausalTransactions>());
   for (const std::string& id : c.ids()) {
-    for (int i = 0; i < 5; ++i) run(c, id, {write(1, i)});
+    for (int i = 0; i < 5; ++i) run(c, id, {write(1, i), write(2, id)});
     c.run_for(20s);  // the clocks of two restarted nodes may differ by this much
     c.restart(id);
     run(c, id, {write(1, id)});
     c.run_for(1s);
-    for (const std::string& other : c.ids()) CHECK(run(c, other, {read(1)})[0][2] == id);
+    for (const std::string& other : c.ids())
+      CHECK(run(c, other, {read(1), read(2)}) == Json({{"r", 1, id}, {"r", 2, id}}));
   }
 }
 
@@ -313,9 +323,9 @@ TEST_CASE("the first crash loses at most the writes of the last 120 ms plus a ne
   CHECK(run(c, crashed == "n0" ? "n1" : "n0", {read(1)})[0][2] >= writes - 13);
 }
 
-TEST_CASE("if the hub is dead, a second crash loses at most the last 3.7 to 5.7 s of writes") {
+TEST_CASE("if the hub is dead, a second crash loses at most the last 3.7 to 5.2 s of writes") {
   const auto [node_count, loss_bound] =
-      GENERATE(table<std::size_t, Time>({{3, 3700ms}, {25, 5700ms}}));
+      GENERATE(table<std::size_t, Time>({{3, 3700ms}, {25, 5200ms}}));
   TestCluster c(node_count, install<CausalTransactions>());
   c.run_for(10s);
   c.kill("n0");

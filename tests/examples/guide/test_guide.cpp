@@ -1,3 +1,4 @@
+#include "glomers/kv_models.hpp"
 #include "glomers/testing.hpp"
 #include "tests/examples/guide/election.hpp"
 #include "tests/examples/guide/requests.hpp"
@@ -45,13 +46,15 @@ TEST_CASE("a roll call names the nodes that do not answer") {
 TEST_CASE("a notice is resent until it has crossed a partition, and no longer") {
   std::set<std::string> notices;
   TestCluster c(2, [&](Node& node) { install_notices(node, notices); });
+  c.request("n0", {{"type", "announce"}, {"text", "breakfast"}});
+  c.run_for(1s);
   c.isolate("n0");
-  c.request("n0", {{"type", "announce"}, {"text", "lunch"}});
+  for (const char* text : {"lunch", "tea"}) c.request("n0", {{"type", "announce"}, {"text", text}});
   c.run_for(1min);
-  CHECK(notices.empty());
+  CHECK(notices.size() == 1);
   c.heal();
   c.run_for(3s);
-  CHECK(notices.contains("lunch"));
+  CHECK(notices == std::set<std::string>{"breakfast", "lunch", "tea"});
   CHECK_THAT(c.log(), ContainsSubstring("n1 has acknowledged lunch"));
   const auto messages = c.message_count();
   c.run_for(1min);
@@ -65,6 +68,25 @@ TEST_CASE("each side of a partition finds a leader") {
   CHECK(c.object<Election>("n0").is_leader() != c.object<Election>("n1").is_leader());
   CHECK(c.object<Election>("n2").is_leader() != c.object<Election>("n3").is_leader());
   CHECK(c.log().find("taking over") != std::string::npos);
+}
+
+TEST_CASE("a snapshot replaces the sum of a counter that has fallen behind") {
+  // The processes share only lin-kv, like the leaders on two sides of a partition.
+  SingleNode idle("tests/examples/guide_log_counter"), busy("tests/examples/guide_log_counter");
+  const TestNode::Service kv = lin_kv_model();
+  const auto request = [&](SingleNode& node, const Json& body) {
+    Json sent = node.request(body);
+    while (!sent.contains("in_reply_to")) {
+      Json reply = kv({"n0", "lin-kv", sent}).value();
+      reply["in_reply_to"] = sent.at("msg_id");
+      node.write(to_line({"lin-kv", "n0", reply}) + '\n');
+      sent = parse_message(node.read_line()).body;
+    }
+    return sent;
+  };
+  request(idle, {{"type", "add"}, {"delta", 7}});
+  for (int i = 0; i < 500; ++i) request(busy, {{"type", "add"}, {"delta", 1}});
+  CHECK(request(idle, {{"type", "read"}}).at("value") == 507);
 }
 
 TEST_CASE("an element added to the grow-only set can be read on both nodes") {
