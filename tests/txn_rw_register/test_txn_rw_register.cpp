@@ -155,16 +155,20 @@ TEST_CASE("a snapshot replaces the serializable registers of an idle or a restar
   REQUIRE_THAT(c.log(), ContainsSubstring("snapshot"));
   c.run_for(1s);
   if (GENERATE(false, true)) c.restart("n1");
+  run(c, "n1", {read(1)});  // this result may come with the snapshot, and not from n1's registers
   CHECK(run(c, "n1", {read(1), read(2), read(3), read(4)}) ==
         Json({{"r", 1, "old"}, {"r", 2, "new"}, {"r", 3, nullptr}, {"r", 4, "new"}}));
 }
 
 TEST_CASE("a serializable transaction sees all earlier transactions, even in a partition") {
   TestCluster c(2, install<SerializableTransactions>());
-  c.cut("n0", "n1");
+  if (GENERATE(false, true)) c.cut("n0", "n1");
+  const bool has_read_only_txns = GENERATE(false, true);
   run(c, "n1", {write(1, 0)});
-  for (std::size_t i = 0; i < 10; ++i)
+  for (std::size_t i = 0; i < 10; ++i) {
+    if (has_read_only_txns) CHECK(run(c, c.ids()[i % 2], {read(1)})[0][2] == i);
     CHECK(run(c, c.ids()[i % 2], {read(1), write(1, i + 1)})[0][2] == i);
+  }
 }
 
 TEST_CASE("a node that is cut off still runs transactions, and the nodes converge afterwards") {
