@@ -33,6 +33,30 @@ TEST_CASE("the simple log retries a send only until the reply deadline") {
   CHECK(node.now == default_reply_deadline);
 }
 
+TEST_CASE("the simple log neither repeats nor acknowledges a write with an unknown outcome") {
+  const Json send = {{"type", "send"}, {"key", "k"}, {"msg", 1}};
+  const Json commit = {{"type", "commit_offsets"}, {"offsets", {{"k", 5}}}};
+  SimpleNode node("kafka_log");
+  const Json read = node.deliver("c1", GENERATE(false, true) ? send : commit);
+  const Json cas = node.answer(read, error_body(ErrorCode::key_does_not_exist));
+  CHECK(error_code(node.advance(1s)) == ErrorCode::timeout);
+
+  CHECK(node.answer(cas, error_body(ErrorCode::precondition_failed)).is_null());
+  CHECK(node.advance(1s).is_null());
+}
+
+TEST_CASE("the simple log does not answer a read with the late reply to an earlier read") {
+  const Json poll = {{"type", "poll"}, {"offsets", {{"k", 0}}}};
+  const Json list = {{"type", "list_committed_offsets"}, {"keys", {"k"}}};
+  const Json& request = GENERATE(false, true) ? poll : list;
+  SimpleNode node("kafka_log");
+  const Json abandoned = node.deliver("c1", request);
+  CHECK(error_code(node.advance(1s)) == ErrorCode::timeout);
+
+  node.deliver("c2", request);
+  CHECK(node.answer(abandoned, error_body(ErrorCode::key_does_not_exist)).is_null());
+}
+
 TEST_CASE("after a conflict, the simple log merges a commit into the offsets that it has reread") {
   SimpleNode node("kafka_log");
   const Json read =
