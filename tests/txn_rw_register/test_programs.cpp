@@ -52,6 +52,25 @@ TEST_CASE("in the simple solution, a resent transaction overwrites only the olde
         Json({{"r", 1, "new"}, {"r", 2, "resent"}, {"r", 3, "own"}}));
 }
 
+TEST_CASE("the simple solution resends a transaction until that transaction is acknowledged") {
+  const Json ack = {{"type", "replicate_ok"}};
+  SimpleNode node("txn_rw_register");
+  const auto replicate = [&](const std::string& value) {
+    node.deliver("c1", {{"type", "txn"}, {"txn", {{"w", 1, value}}}});
+    return node.sent.at(0);
+  };
+  const Json first = replicate("first");
+  const Json retry = node.advance(1min);
+  node.answer(retry, error_body(ErrorCode::temporarily_unavailable));  // the peer is starting
+  CHECK(node.advance(1min) == first);
+
+  const Json second = replicate("second");
+  node.answer(first, ack);
+  CHECK(node.advance(1min) == second);
+  node.answer(second, ack);
+  CHECK(node.advance(1min).is_null());
+}
+
 TEST_CASE("the simple solution answers a transaction that arrived during a long pause") {
   SimpleNode node("txn_rw_register");
   const Json txn = {{"type", "txn"}, {"msg_id", 1}, {"txn", {{"w", 1, 2}}}};

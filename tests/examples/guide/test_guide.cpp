@@ -32,8 +32,10 @@ TEST_CASE("a forwarded request gets the other node's reply, its definite error, 
   const Json negate = {{"type", "negate"}, {"n", 7}};
   CHECK(c.request("n1", negate) == Json({{"type", "negate_ok"}, {"n", -7}}));
   CHECK(error_code(c.request("n1", {{"type", "negate"}})) == ErrorCode::malformed_request);
-  c.kill("n0");
+  c.pause("n0");
   CHECK(error_code(c.request("n1", negate)) == ErrorCode::timeout);
+  c.resume("n0");  // its late reply arrives during the next request
+  CHECK(c.request("n1", {{"type", "negate"}, {"n", 8}}).at("n") == -8);
 }
 
 TEST_CASE("a roll call names the nodes that do not answer") {
@@ -41,6 +43,23 @@ TEST_CASE("a roll call names the nodes that do not answer") {
   CHECK(c.request("n0", {{"type", "roll_call"}}).at("absent") == Json::array());
   c.kill("n2");
   CHECK(c.request("n0", {{"type", "roll_call"}}).at("absent") == Json::array({"n2"}));
+}
+
+TEST_CASE("a roll call counts a late reply, but not a refusal or a reply to an earlier roll call") {
+  const Json roll_call = {{"type", "roll_call"}}, ping_ok = {{"type", "ping_ok"}};
+  TestNode t(install_roll_call);
+  t.init("n0", {"n0", "n1", "n2"});
+  t.ask(roll_call);
+  t.advance(1min);
+  const Message earlier_ping = t.take_sent_to("n2").at(0);
+  t.take_sent_to("n1");
+
+  const auto id = t.ask(roll_call);
+  t.advance(1s);  // each peer now has a ping and its retry
+  t.reply(t.take_sent_to("n1").at(0), ping_ok);
+  t.reply(earlier_ping, ping_ok);
+  t.reply(t.take_sent_to("n2").at(1), error_body(ErrorCode::temporarily_unavailable));
+  CHECK(t.reply_to(id).at("absent") == Json::array({"n2"}));
 }
 
 TEST_CASE("a notice is resent until it has crossed a partition, and no longer") {
@@ -59,6 +78,22 @@ TEST_CASE("a notice is resent until it has crossed a partition, and no longer") 
   const auto messages = c.message_count();
   c.run_for(1min);
   CHECK(c.message_count() == messages);
+}
+
+TEST_CASE("a notice is resent despite a refusal, or a late acknowledgement of another notice") {
+  std::set<std::string> notices;
+  TestNode t([&](Node& node) { install_notices(node, notices); });
+  t.init("n0", {"n0", "n1"});
+  for (const char* text : {"lunch", "tea"}) t.ask({{"type", "announce"}, {"text", text}});
+  t.advance(1s);
+  const std::vector<Message> attempts = t.take_sent_to("n1");
+  const Message& first_lunch = attempts.front();
+  const Message& last_tea = attempts.back();
+
+  t.reply(first_lunch, {{"type", "notice_ok"}});
+  t.reply(last_tea, error_body(ErrorCode::temporarily_unavailable));
+  t.advance(1min);
+  CHECK(t.take_sent_to("n1").at(0).body.at("text") == "tea");
 }
 
 TEST_CASE("each side of a partition finds a leader") {

@@ -23,3 +23,14 @@ TEST_CASE("a seat that is taken keeps its owner") {
   t.reply(t.take_sent_to("lin-kv").at(0), {{"type", "read_ok"}, {"value", "Ada"}});
   CHECK(t.reply_to(id).at("owner") == "Ada");
 }
+
+TEST_CASE("a reservation that times out has an unknown outcome, even if a conflict follows") {
+  TestNode t(install<Seats>());
+  t.init("n0", {"n0"});
+  const auto id = t.ask({{"type", "reserve"}, {"seat", 1}, {"name", "Bob"}});
+  t.reply(t.take_sent_to("lin-kv").at(0), {{"type", "read_ok"}, {"value", ""}});
+  const Message cas = t.take_sent_to("lin-kv").at(0);
+  t.advance(UpdatePolicy().timeout);
+  t.reply(cas, RpcError(ErrorCode::precondition_failed, "the seat is taken").to_body());
+  CHECK(RpcError::from_body(t.reply_to(id)).code == ErrorCode::timeout);
+}
