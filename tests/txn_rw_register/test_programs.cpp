@@ -25,15 +25,17 @@ TEST_CASE("the simple solution rejects malformed requests") {
 }
 
 TEST_CASE("the simple solution replicates the timestamp that it has applied") {
+  const int own_value = GENERATE(10, 30), peer_value = 20;
   SimpleNode node("txn_rw_register");
-  node.deliver("c1", {{"type", "txn"}, {"txn", {{"w", 1, "own"}}}});
+  node.deliver("c1", {{"type", "txn"}, {"txn", {{"w", 1, own_value}}}});
   const int time = node.sent.at(0).at("time");
   const auto value_after_write_at = [&](int peer_time) {
-    node.deliver("n1", {{"type", "replicate"}, {"time", peer_time}, {"writes", {{"1", "peer"}}}});
+    node.deliver("n1",
+                 {{"type", "replicate"}, {"time", peer_time}, {"writes", {{"1", peer_value}}}});
     return node.deliver("c1", {{"type", "txn"}, {"txn", {{"r", 1, nullptr}}}}).at("txn")[0][2];
   };
-  CHECK(value_after_write_at(time - 1) == "own");
-  CHECK(value_after_write_at(time) == "peer");  // n1 wins a tie
+  CHECK(value_after_write_at(time - 1) == own_value);
+  CHECK(value_after_write_at(time) == peer_value);  // n1 wins a tie, whatever the values are
 }
 
 TEST_CASE("in the simple solution, a resent transaction overwrites only the older registers") {
@@ -44,7 +46,8 @@ TEST_CASE("in the simple solution, a resent transaction overwrites only the olde
   const auto run = [&](const Json& txn) {
     return node.deliver("c1", {{"type", "txn"}, {"txn", txn}}).at("txn");
   };
-  replicate(1, {{"1", "old"}, {"2", "old"}});
+  const std::string first_value = GENERATE("old", "new");  // rewriting a value counts as a write
+  replicate(1, {{"1", first_value}, {"2", "old"}});
   replicate(5, {{"1", "new"}, {"3", "new"}});
   replicate(2, {{"1", "resent"}, {"2", "resent"}});
   run({{"w", 3, "own"}});  // would lose if the clock had gone back

@@ -27,6 +27,14 @@ Json write(const Json& key, const Json& value) {
   return {"w", key, value};
 }
 
+/// Returns the first delta of an incarnation, with these writes as [key, value, time].
+Json delta_from(std::int64_t origin, const std::vector<Json>& writes) {
+  Json range = {origin, 0};
+  for (const Json& entry : writes) range.push_back(entry);
+  return {{"type", "replicate"}, {"kind", "delta"},          {"from", origin},
+          {"base_seq", 0},       {"seq", 1 + writes.size()}, {"ranges", Json::array({range})}};
+}
+
 /// Causal transactions on n0. The test acts as n1.
 struct Replica : TestNode {
   Replica() : TestNode(install<CausalTransactions>()) { init("n0", {"n0", "n1"}); }
@@ -86,24 +94,68 @@ TEST_CASE("a transaction's timestamp is the wall-clock time, but always increase
   CHECK(t.next_writes() == std::vector<Json>{{1, "a", now}, {2, "a", now}, {3, "b", now + 1}});
 }
 
-TEST_CASE("a write supersedes an earlier write from a node whose clock is ahead") {
+TEST_CASE("a write supersedes an earlier write from a node whose clock is equal or ahead") {
+  const std::int64_t high_origin = std::int64_t{1} << 40;  // would win a tie against n0
   Replica t;
-  const std::int64_t ahead = t.wall_clock_us() + 1'000'000;
-  Json delta = delta_of({1, "theirs", ahead});
-  delta["ranges"][0].push_back({2, "older", 1});  // must not set the clock back
-  delta["seq"] = 3;
-  t.deliver("n1", delta);
+  const std::int64_t their_time_us = t.wall_clock_us() + GENERATE(0, 1'000'000);
+  // The older write must not set the clock back.
+  t.deliver("n1", delta_from(high_origin, {{1, "theirs", their_time_us}, {2, "older", 1}}));
   t.request(txn({write(1, "ours")}));
   CHECK(t.request(txn({read(1), read(2)})).at("txn") ==
         Json({{"r", 1, "ours"}, {"r", 2, "older"}}));
 }
 
-TEST_CASE("a superseded write is not replicated") {
+TEST_CASE("no dirty writes: of two transactions with equal timestamps, one wins every key") {
+  const int n0_value = 10, n1_value = 20;
+  TestCluster c(2, install<CausalTransactions>());
+  const Time start = c.now();
+  run(c, "n0", {write("x", n0_value), write("y", n0_value)});
+  run(c, "n1", {write("y", n1_value), write("x", n1_value)});
+  REQUIRE(c.now() == start);  // so the timestamps are equal
+
+  c.run_for(3s);
+  const Json winner = run(c, "n0", {read("x")})[0][2];
+  CHECK((winner == n0_value || winner == n1_value));
+  for (const std::string& id : c.ids())
+    CHECK(run(c, id, {read("x"), read("y")}) == Json({{"r", "x", winner}, {"r", "y", winner}}));
+}
+
+TEST_CASE("only the writer's id breaks a tie between transactions, whichever arrives first") {
+  const std::int64_t low_origin = 1, high_origin = 3;  // two incarnations of n1
+  const std::int64_t time_us = 1000;
+  // Comparing the values, or the positions of the writes, would give each transaction one key.
+  const Json loser = delta_from(low_origin, {{"x", 1, time_us}, {"y", 4, time_us}});
+  const Json winner = delta_from(high_origin, {{"y", 3, time_us}, {"x", 2, time_us}});
+  const bool is_winner_first = GENERATE(false, true);
   Replica t;
-  for (int value = 1; value <= 3; ++value) t.request(txn({write(1, value)}));
+  t.deliver("n1", is_winner_first ? winner : loser);
+  t.deliver("n1", is_winner_first ? loser : winner);
+  CHECK(t.request(txn({read("x"), read("y")})).at("txn") == Json({{"r", "x", 2}, {"r", "y", 3}}));
+}
+
+TEST_CASE("no dirty writes: a transaction also wins a key whose value it does not change") {
+  TestCluster c(2, install<CausalTransactions>());
+  run(c, "n0", {write("x", "winner")});
+  c.run_for(1s);
+  c.cut("n0", "n1");
+  run(c, "n1", {write("x", "loser"), write("y", "loser")});
+  c.run_for(1s);
+  run(c, "n0", {write("x", "winner"), write("y", "winner")});
+  c.heal();
+  c.run_for(3s);
+  for (const std::string& id : c.ids())
+    CHECK(run(c, id, {read("x"), read("y")}) == Json({{"r", "x", "winner"}, {"r", "y", "winner"}}));
+}
+
+TEST_CASE("a superseded write is not replicated, but the rest of its transaction is") {
+  Replica t;
+  t.request(txn({write("x", "first"), write("y", "first")}));
+  t.request(txn({write("x", "second")}));
+  t.request(txn({write("x", "third")}));
   const std::vector<Json> writes = t.next_writes();
-  REQUIRE(writes.size() == 1);
-  CHECK(writes[0][1] == 3);
+  REQUIRE(writes.size() == 2);
+  CHECK((writes[0][0] == "y" && writes[0][1] == "first"));
+  CHECK((writes[1][0] == "x" && writes[1][1] == "third"));
 }
 
 TEST_CASE("a write that is already superseded when it arrives is not relayed") {
