@@ -50,11 +50,39 @@ TEST_CASE("the simple log does not answer a read with the late reply to an earli
   const Json list = {{"type", "list_committed_offsets"}, {"keys", {"k"}}};
   const Json& request = GENERATE(false, true) ? poll : list;
   SimpleNode node("kafka_log");
-  const Json abandoned = node.deliver("c1", request);
-  CHECK(error_code(node.advance(1s)) == ErrorCode::timeout);
+  const Json earlier_read = node.deliver("c1", request);
+  const bool has_timed_out = GENERATE(false, true);
+  if (has_timed_out) CHECK(error_code(node.advance(1s)) == ErrorCode::timeout);
 
-  node.deliver("c2", request);
-  CHECK(node.answer(abandoned, error_body(ErrorCode::key_does_not_exist)).is_null());
+  const Json later_read = node.deliver("c2", request);
+  node.answer(earlier_read, error_body(ErrorCode::key_does_not_exist));
+  CHECK(std::ssize(node.sent) == (has_timed_out ? 0 : 1));  // at most the reply to c1
+  CHECK_FALSE(node.answer(later_read, error_body(ErrorCode::key_does_not_exist)).is_null());
+}
+
+TEST_CASE("the simple log acknowledges a repeated commit only once lin-kv has the offset") {
+  const Json commit = {{"type", "commit_offsets"}, {"offsets", {{"k", 5}}}};
+  const Json not_found = error_body(ErrorCode::key_does_not_exist);
+  SimpleNode node("kafka_log");
+  node.answer(node.deliver("c1", commit), not_found);  // its cas stays pending
+
+  const Json read = node.deliver("c2", commit);
+  REQUIRE(read.at("type") == "read");
+  const Json cas = node.answer(read, not_found);
+  REQUIRE(cas.at("type") == "cas");
+  CHECK(node.answer(cas, {{"type", "cas_ok"}}).at("type") == "commit_offsets_ok");
+}
+
+TEST_CASE("after a conflict, the simple log does not mistake an equal record for its own") {
+  const int record = 7;
+  SimpleNode node("kafka_log");
+  const Json read = node.deliver("c1", {{"type", "send"}, {"key", "k"}, {"msg", record}});
+  const Json cas = node.answer(read, error_body(ErrorCode::key_does_not_exist));
+  node.answer(cas, error_body(ErrorCode::precondition_failed));
+  const Json stored = Json::array({record});  // by another node
+  const Json retry = node.answer(node.advance(100ms), {{"type", "read_ok"}, {"value", stored}});
+  CHECK(retry.at("to") == Json({record, record}));
+  CHECK(node.answer(retry, {{"type", "cas_ok"}}).at("offset") == 1);
 }
 
 TEST_CASE("after a conflict, the simple log merges a commit into the offsets that it has reread") {
