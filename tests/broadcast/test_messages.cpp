@@ -151,6 +151,21 @@ TEST_CASE("a message names its target incarnation, and other incarnations do not
   CHECK(t.last_sent().at("to") == 6);
 }
 
+TEST_CASE("P2: a node keeps probing after an append, even if a flush was already pending") {
+  Spoke t;
+  t.deliver("n0", first_delta);
+  const Json seq = t.last_sent().at("seq");
+  // The hub now has the same state. Its message has no `no_reply`, so a flush is due.
+  const Json same_state = delta_with(
+      {{"base_seq", 2}, {"seq", seq}, {"ranges", Json::array()}, {"star_in_sync", true}});
+  t.deliver("n0", same_state);
+  t.ask({{"type", "append"}});
+  CHECK(t.last_sent().contains("ranges"));
+
+  t.advance(2s);  // that delta is lost
+  CHECK(t.last_sent().at("kind") == "probe");
+}
+
 TEST_CASE("an outsider gets no entries until it asks for them") {
   Spoke t;
   t.deliver("n0", delta_with({{"outsiders", {2}}}));
