@@ -155,7 +155,7 @@ TEST_CASE("P2: a node keeps probing after an append, even if a flush was already
   Spoke t;
   t.deliver("n0", first_delta);
   const Json seq = t.last_sent().at("seq");
-  // The hub now has the same state. Its message has no `no_reply`, so a flush is due.
+  // The hub now has the same state. A message requests a reply by default, so a flush is due.
   const Json same_state = delta_with(
       {{"base_seq", 2}, {"seq", seq}, {"ranges", Json::array()}, {"star_in_sync", true}});
   t.deliver("n0", same_state);
